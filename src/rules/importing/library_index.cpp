@@ -100,6 +100,10 @@ LibraryIndex::Facts LibraryIndex::facts_of(const Track& track) {
   const auto album = plain_album(track.album);
   facts.plain_title = title == track.title ? facts.title : name_hash(title);
   facts.plain_album = album == track.album ? facts.album : name_hash(album);
+  const auto base_album = base_title(album);
+  facts.base_album = base_album == album ? facts.plain_album : name_hash(base_album);
+  facts.album_kind = album_kind(track.album, title);
+  facts.has_guests = title != track.title && !guests_in(track.title).empty();
   facts.size = track.size;
   facts.duration_ms = track.duration.count();
   facts.track = track.track;
@@ -132,6 +136,10 @@ void LibraryIndex::add(const core::Song& song) {
   track.year = tags.year;
   Facts& facts = rows_.emplace_back(facts_of(track));
   facts.id = {song.id.bytes};
+  facts.artist = artist_hash(tags.artist);
+  if (facts.album_kind == AlbumKind::kOrdinary &&
+      (tags.compilation || tags.listed_artist() == core::kVariousArtists))
+    facts.album_kind = AlbumKind::kCompilation;
   add_key(index_key(KeyKind::kId, bytes_hash(song.id.bytes)));
   add_key(index_key(KeyKind::kFile, bytes_hash(song.audio.bytes)));
   add_key(index_key(KeyKind::kSize, song.size));
@@ -355,33 +363,60 @@ Found LibraryIndex::by_base_title(const Track& track, const Facts& wanted) const
   return found;
 }
 
-/// A streaming service names whichever release it has, so the artist's only song of that title matches on any
-/// album, unless its length or kind of version says otherwise. A collection's file needs the same duration.
+/// Whether the song's title or artist names one of the guests in the track's title.
+bool LibraryIndex::credits_guest(const Track& track, const Facts& wanted, std::uint32_t row) const {
+  for (const auto guest : guests_in(track.title)) {
+    for (const auto kind : {KeyKind::kGuest, KeyKind::kRelated}) {
+      if (std::ranges::count(rows_of(index_key(kind, wanted.base_title, artist_hash(guest))), row) > 0)
+        return true;
+    }
+  }
+  return false;
+}
+
+/// Artists record their songs again, so on another album the artist and title are not enough. It takes the
+/// same length, the same guest, or a kind of release that reuses recordings.
+bool LibraryIndex::is_same_recording(const Track& track, const Facts& wanted, std::uint32_t row) const {
+  using enum AlbumKind;
+  const Facts& song = rows_[row];
+  const auto one = fit(wanted, row);
+  if (one.contradicts(track)) return false;
+  if (one.size || one.plain_album || (one.duration && wanted.duration_ms > 0)) return true;
+
+  // Subtitles tell two versions of an album apart, and a stream's length may be that of either.
+  const bool same_base_album = wanted.base_album == song.base_album;
+  if (same_base_album && wanted.base_album != wanted.plain_album && song.base_album != song.plain_album)
+    return false;
+  if (one.duration) return true;
+  if (wanted.album_kind == kConcert || song.album_kind == kConcert) return false;
+  if (!one.other_album) return true;
+  if (wanted.has_guests) return credits_guest(track, wanted, row);
+  if (same_base_album || wanted.album_kind == kSingle) return true;
+
+  // A further artist suggests a later duet. Spotify's singles, accepted above, often omit their guests.
+  if (song.has_guests || song.artist != artist_hash(track.artist)) return false;
+  // Streaming services carry many compilations of unlabelled re-recordings.
+  return wanted.album_kind != kCompilation && song.album_kind != kOrdinary;
+}
+
+/// A streaming service names whichever release it has, so the artist's songs on other albums are considered
+/// too. A collection's file needs the same duration for that.
 Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
   auto of_artist = namesakes(track, wanted);
   auto likely = likely_rows(wanted, of_artist);
   if (likely.empty()) {
     auto retitled = by_base_title(track, wanted);
     if (retitled.id || of_artist.empty()) return retitled;
-    // A song is often released again with a guest, so the copy on another album must credit one of them.
-    const auto guests = guests_in(track.title);
-    Rows with_guest;
-    for (const auto guest : guests) {
-      for (const auto kind : {KeyKind::kGuest, KeyKind::kRelated}) {
-        const auto more = rows_of(index_key(kind, wanted.base_title, artist_hash(guest)));
-        with_guest.insert(with_guest.end(), more.begin(), more.end());
-      }
-    }
     for (const auto row : of_artist) {
       const auto one = fit(wanted, row);
-      if (one.other_album && !guests.empty() && std::ranges::count(with_guest, row) == 0) continue;
+      if (one.other_album && wanted.has_guests && !credits_guest(track, wanted, row)) continue;
       const bool other_concert = (wanted.versions & versions_in("live")) != 0;
       if (!track.is_file() && !one.plain_album && !other_concert && !one.contradicts(track))
         likely.push_back(row);
     }
   }
   auto found = best_of(wanted, likely);
-  if (found.id ? !fit(wanted, found.position).contradicts(track) : !likely.empty()) return found;
+  if (found.id ? is_same_recording(track, wanted, found.position) : !likely.empty()) return found;
   of_artist.insert(of_artist.end(), likely.begin(), likely.end());
   std::ranges::stable_sort(of_artist, std::greater(),
                            [&](std::uint32_t row) { return fit(wanted, row).rank(); });

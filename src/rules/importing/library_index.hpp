@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "rules/importing/history.hpp"
+#include "rules/importing/names.hpp"
 
 namespace kadenza::rules::importing {
 
@@ -52,7 +53,8 @@ class LibraryIndex {
   using Rows = std::vector<std::uint32_t>;
   struct Facts {
     core::Digest id;
-    Hash title = 0, plain_title = 0, base_title = 0, album = 0, plain_album = 0;
+    Hash title = 0, plain_title = 0, base_title = 0, album = 0, plain_album = 0, base_album = 0;
+    Hash artist = 0;  ///< the whole credit; only of the library's songs
     std::uint64_t size = 0;
     std::int64_t duration_ms = 0;
     std::uint16_t track = 0, disc = 0, year = 0;
@@ -60,6 +62,8 @@ class LibraryIndex {
     std::uint8_t versions = 0;        ///< and in its album
     std::uint32_t streamed_ms = 0;
     bool streamed_whole = false;
+    AlbumKind album_kind = AlbumKind::kOrdinary;
+    bool has_guests = false;  ///< in its title
   };
   struct Fit;
 
@@ -76,6 +80,8 @@ class LibraryIndex {
   Found by_base_title(const Track& track, const Facts& wanted) const;
   Rows likely_rows(const Facts& wanted, const Rows& of_artist) const;
   Rows by_guess(const Guess& guess, const Facts& wanted) const;
+  bool credits_guest(const Track& track, const Facts& wanted, std::uint32_t row) const;
+  bool is_same_recording(const Track& track, const Facts& wanted, std::uint32_t row) const;
   Found by_names(const Track& track, const Facts& wanted) const;
   Found find_song(const Track& track, const Facts& wanted) const;
 

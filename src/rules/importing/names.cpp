@@ -35,6 +35,14 @@ constexpr std::array<std::string_view, 4> kOtherTakeWords{"reprise", "edit", "ph
 constexpr std::array<std::string_view, 12> kVenueWords{"hall",    "arena",    "stadium",  "theatre",
                                                        "theater", "ballroom", "bowl",     "festival",
                                                        "prison",  "budokan",  "fillmore", "wembley"};
+constexpr std::array<std::string_view, 4> kConcertWords{"stage", "onstage", "gira", "recital"};
+constexpr std::array<std::string_view, 12> kMonthWords{"january",   "february", "march",    "april",
+                                                       "may",       "june",     "july",     "august",
+                                                       "september", "october",  "november", "december"};
+constexpr std::array<std::string_view, 16> kCompilationWords{
+    "best",       "greatest",  "hits",       "singles",  "essential",     "essentials",
+    "collection", "anthology", "definitive", "ultimate", "retrospective", "soundtrack",
+    "exitos",     "mejor",     "coleccion",  "antologia"};
 // Next to these, "live" is the verb.
 constexpr std::array<std::string_view, 10> kBeforeVerb{"to",   "long", "i",    "we",   "you",
                                                        "they", "let",  "will", "only", "wanna"};
@@ -87,15 +95,50 @@ bool has_word(Vocabulary words, std::string_view word) {
   return std::ranges::find(words, word) != words.end();
 }
 
+bool has_any(Vocabulary wanted, const Words& words) {
+  return std::ranges::find_first_of(words, wanted) != words.end();
+}
+
+bool is_digits(std::string_view word) {
+  return word.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+bool is_year_word(std::string_view word) {
+  return word.size() == 4 && is_digits(word);
+}
+
+/// "1977-05-08", "5/8/77", "May 8th, 1977"
+bool has_full_date(const Words& words) {
+  const auto is_date_part = [](std::string_view word) {
+    return has_word(kMonthWords, word) || (word.size() <= 4 && is_digits(word.substr(0, 1)));
+  };
+  for (std::size_t i = 0; i + 3 <= words.size(); ++i) {
+    const auto parts = std::span(words).subspan(i, 3);
+    if (std::ranges::all_of(parts, is_date_part) && !is_year_word(parts[1]) && parts[2].size() > 1)
+      return true;
+  }
+  return false;
+}
+
+/// "1962-1966"
+bool has_year_range(const Words& words) {
+  const auto are_years = [](const auto& from, const auto& to) {
+    return is_year_word(from) && is_year_word(to);
+  };
+  return std::ranges::adjacent_find(words, are_years) != words.end();
+}
+
 bool is_neutral(std::string_view addition, Vocabulary more_markers) {
   const auto words = words_of(addition);
-  const auto is_other_take = [](const std::string& word) { return has_word(kOtherTakeWords, word); };
-  if (words.size() > 1 && versions_in(addition) == 0 && std::ranges::none_of(words, is_other_take)) {
-    if (has_word(kGuestWords, words.front()) || words.front() == "with") return true;
+  if (words.size() > 1 && versions_in(addition) == 0 && !has_any(kOtherTakeWords, words)) {
+    if (has_word(kGuestWords, words.front()) || words.front() == "with") {
+      // A version may follow the names: "(feat. Ben - Club Mix)".
+      const auto dash = addition.rfind(" - ");
+      return dash == 0 || dash == std::string_view::npos || is_neutral(addition.substr(dash), more_markers);
+    }
     if (joined(words) == "originalmix" || (!more_markers.empty() && words.back() == "edition")) return true;
-    const auto is_screen = [](const std::string& word) { return has_word(kScreenWords, word); };
     if (words.front() == "from")
-      return addition.contains('"') || addition.contains("“") || std::ranges::any_of(words, is_screen);
+      return addition.contains('"') || addition.contains("“") || has_any(kScreenWords, words);
   }
   const auto is_marker = [more_markers](const std::string& word) {
     return has_word(kTitleMarkers, word) || has_word(more_markers, word);
@@ -116,8 +159,7 @@ std::string_view without_additions(std::string_view name, Vocabulary more_marker
     if (at == 0 || at == std::string_view::npos) return name;
     // A year by itself may name another recording, but not in "Lantern - 2009 - Remaster".
     const auto key = key_of(name.substr(at));
-    const bool is_year = key.size() == 4 && key.find_first_not_of("0123456789") == std::string::npos;
-    if (!(after_remaster && is_year) && !is_neutral(name.substr(at), more_markers)) return name;
+    if (!(after_remaster && is_year_word(key)) && !is_neutral(name.substr(at), more_markers)) return name;
     after_remaster = key.starts_with("remaster");
     name = name.substr(0, at);
   }
@@ -203,7 +245,11 @@ std::string_view plain_title(std::string_view title) {
 }
 
 std::string_view plain_album(std::string_view album) {
-  return without_additions(album, kAlbumMarkers);
+  album = without_additions(album, kAlbumMarkers);
+  // Also without brackets or a dash: "Gravel EP", "Gravel: Deluxe Edition".
+  const auto at = album.ends_with(" EP") ? album.rfind(' ') : album.rfind(": ");
+  if (at == 0 || at == std::string_view::npos || !is_neutral(album.substr(at), kAlbumMarkers)) return album;
+  return album.substr(0, at);
 }
 
 std::string_view base_title(std::string_view title) {
@@ -223,6 +269,15 @@ std::uint8_t versions_in(std::string_view text) {
     }
   }
   return static_cast<std::uint8_t>(versions);
+}
+
+AlbumKind album_kind(std::string_view album, std::string_view title) {
+  const auto words = words_of(album);
+  if (words.empty()) return AlbumKind::kOrdinary;
+  if (has_any(kConcertWords, words) || has_full_date(words)) return AlbumKind::kConcert;
+  if (key_of(base_title(plain_album(album))) == key_of(base_title(title))) return AlbumKind::kSingle;
+  return has_any(kCompilationWords, words) || has_year_range(words) ? AlbumKind::kCompilation
+                                                                    : AlbumKind::kOrdinary;
 }
 
 bool is_generic_title(const Words& title) {

@@ -26,6 +26,16 @@ std::string_view plain_album(std::string_view album);
 std::string_view base_title(std::string_view title);
 /// A bit for each kind of version that the text names: live, demo, acoustic, remix, instrumental, remake.
 std::uint8_t versions_in(std::string_view text);
+
+enum class AlbumKind : std::uint8_t {
+  kOrdinary,
+  kSingle,       ///< named after the song
+  kCompilation,  ///< a best-of, sampler or soundtrack
+  kConcert       ///< "On Stage", "Lima 1977-05-08": weaker signs than those of versions_in()
+};
+/// What the name of an album suggests about its recording of the song `title`.
+AlbumKind album_kind(std::string_view album, std::string_view title);
+
 /// "Intro", "Track 3", "II. Allegro": one artist has many of them.
 bool is_generic_title(const Words& title);
 /// "Ana" of "Ana feat. Ben" and of "Ana; Ben".

@@ -40,6 +40,12 @@ class ImportMatching : public testing::Test {
     add("lantern", wanted("Lantern", "Heron", "STAY.LIVE.NOW", 120, 2));
     add("guest", wanted("Ferry", "Heron/Otter", "The Best of Heron", 240, 9));
     add("ferry", wanted("Ferry", "Heron", "The Best of Heron", 240, 3));
+    add("single", wanted("Reed", "Heron", "Reed - Single", 170, 1));
+    add("years", wanted("Weir", "Heron", "1962-1966", 140, 2));
+    add("featured", wanted("Sedge (feat. Otter)", "Heron", "The Best of Heron", 130, 4));
+    add("joint", wanted("Marsh", "Heron & Otter", "The Best of Heron", 160, 5));
+    add("dated", wanted("Eddy", "Heron", "Lima 1977-05-08", 220, 1));
+    add("night", wanted("Mist", "Heron", "Delta (Night)", 230, 1));
     index_.seal();
     index_.add_path("Gulls/Stage/07.mp3", core::SongId{core::sha256("live").bytes});
     index_.add_path("CD1/01.mp3", core::SongId{core::sha256("first").bytes});
@@ -194,10 +200,52 @@ TEST_F(ImportMatching, KnowsConcertsAndRemakesByTheirNames) {
   for (const char* album : {"Heron at Carnegie Hall", "Tide World Tour", "Hits (Re-Recorded)",
                             "Debut (Heron’s Version)", "Debut (Stripped)"})
     EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "?") << album;
-  for (const char* album : {"At Last", "Mystery Tour", "Hall of Mirrors", "Hits 1962-1966"})
+  for (const char* album : {"At Last", "Mystery Tour", "Hall of Mirrors", "1977", "1, 2, 3"})
     EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "ferry") << album;
   for (const char* title : {"Ferry (with the Lima Philharmonic)", "Ferry - From \"Some Film\" / Reprise"})
     EXPECT_EQ(find(wanted(title, "Heron")), "?") << title;
+}
+
+TEST_F(ImportMatching, WithoutALengthTakesOnlyReleasesThatReuseRecordings) {
+  EXPECT_EQ(find(wanted("Reed", "Heron", "Debut")), "single");
+  EXPECT_EQ(find(wanted("Weir", "Heron", "Debut")), "years");
+  EXPECT_EQ(find(wanted("Lantern", "Heron", "Lantern")), "lantern");
+  EXPECT_EQ(find(wanted("Ferry", "Heron", "Hits 1962-1966")), "?");
+  for (const char* album : {"Debut", "Golden Hits"}) {
+    auto track = wanted("Lantern", "Heron", album);
+    EXPECT_EQ(find(track), "?") << album;
+    track.streamed_ms = 60'000;
+    EXPECT_EQ(find(track), "?") << album;
+    track.streamed_ms = 121'000;
+    EXPECT_EQ(find(track), "lantern") << album;
+  }
+}
+
+TEST_F(ImportMatching, DoubtsWhatMayBeALaterDuet) {
+  EXPECT_EQ(find(wanted("Sedge", "Heron", "Debut")), "?");
+  EXPECT_EQ(find(wanted("Marsh", "Heron", "Debut")), "?");
+  EXPECT_EQ(find(wanted("Marsh", "Heron", "Debut", 160)), "joint");
+  EXPECT_EQ(find(wanted("Sedge", "Heron", "Sedge")), "featured");
+}
+
+TEST_F(ImportMatching, NeedsALengthForWhatMayBeAConcert) {
+  for (const char* album : {"On Stage", "Lima 5/8/77", "Lima, May 8th, 1977"})
+    EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "?") << album;
+  EXPECT_EQ(find(wanted("Eddy", "Heron")), "?");
+  EXPECT_EQ(find(wanted("Eddy", "Heron", "", 220)), "dated");
+}
+
+TEST_F(ImportMatching, TellsEditionsOfAnAlbumFromItsVersions) {
+  for (const char* album : {"Delta", "Delta EP", "Delta: Deluxe Edition"})
+    EXPECT_EQ(find(wanted("Mist", "Heron", album)), "night") << album;
+  auto track = wanted("Mist", "Heron", "Delta (Day)");
+  track.streamed_ms = 230'000;
+  EXPECT_EQ(find(track), "?");
+}
+
+TEST_F(ImportMatching, ReadsAVersionAfterTheGuests) {
+  EXPECT_EQ(find(wanted("Pier (feat. Vole - Club Mix)", "Heron", "Gravel")), "?");
+  EXPECT_EQ(find(wanted("Pier (feat. Vole - Original Mix)", "Heron", "Gravel")), "pier");
 }
 
 }  // namespace
