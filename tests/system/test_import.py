@@ -323,6 +323,14 @@ def test_the_command_decides_uncertain_matches_and_names_the_files_that_it_skips
     assert user.cli_json("import", liked)["ambiguous"] == []
 
 
+def test_an_unknown_table_in_an_archive_is_named(user, tmp_path):
+    archive = tmp_path / "lists.zip"
+    archive.write_bytes(zipped({"liked.csv": "Title,Artist\nNoon,Ana Ruiz\n", "odd.CSV": "One,Two\n1,2\n",
+                                "__MACOSX/._liked.csv": "metadata", "Read me.txt": "hello"}))
+    for report in post(user, archive.read_bytes()), user.cli_json("import", archive):
+        assert [one["name"] for one in report["skipped"]] == ["odd.CSV"]
+
+
 def test_a_database_completes_what_its_library_folder_brought(new_node, tmp_path):
     node, music, old = new_node(), tmp_path / "Music", Navidrome(tmp_path / "navidrome.db")
     old.add("user", id="admin", user_name="admin")

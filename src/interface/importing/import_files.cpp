@@ -133,9 +133,12 @@ core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool
         KADENZA_TRY_VOID(rules::importing::visit_files(file, visit));
       }
     }
-    if (exclusive + reader.recognised() == before && !path.ends_with("-wal") && !path.ends_with("-shm"))
-      skipped.push_back({valid_utf8(path),
-                         core::message("import_file_unknown", "It has no data that Kadenza can import.")});
+    const auto tables = reader.take_unknown_tables();
+    if (exclusive + reader.recognised() == before && !path.ends_with("-wal") && !path.ends_with("-shm")) {
+      skipped.push_back({valid_utf8(path), rules::importing::nothing_to_import()});
+    } else {
+      skipped.insert(skipped.end(), tables.begin(), tables.end());
+    }
   }
   auto others = reader.finish();
   if (exclusive + (others ? 1 : 0) > 1) {

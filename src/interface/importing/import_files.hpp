@@ -28,7 +28,7 @@ class ImportFiles {
   std::unique_ptr<NavidromeDatabase> navidrome;
   std::optional<rules::importing::History> history;
 
-  /// Also each path that held nothing to import. Other files in a folder or an archive are not listed.
+  /// Includes each path that held nothing to import, and unknown CSV files in a folder or an archive.
   std::vector<rules::importing::Skipped> skipped;
 
  private:

@@ -8,6 +8,7 @@
 #include <boost/json/memory_resource.hpp>
 #include <boost/json/parser.hpp>
 
+#include "core/text.hpp"
 #include "rules/importing/csv.hpp"
 #include "rules/importing/itunes.hpp"
 #include "rules/importing/json_lines.hpp"
@@ -52,7 +53,16 @@ Source source_of(Format format) {
   return format == Format::kCsv ? Source::kExportify : Source::kKadenza;
 }
 
+/// macOS adds a "._NAME" with metadata for each file that it zips.
+bool has_csv_name(const Input& file) {
+  return core::lower_ascii(file.name()).ends_with(".csv") && !file.name().starts_with("._");
+}
+
 }  // namespace
+
+core::Message nothing_to_import() {
+  return core::message("import_file_unknown", "It has no data that Kadenza can import.");
+}
 
 Format recognise(std::string_view head) {
   if (head.starts_with("SQLite format 3")) return Format::kSqlite;
@@ -154,6 +164,10 @@ core::Result<void> Reader::read(Input& file) {
   auto format = recognise(head);
   // An export that another program has rewritten may have "format" far from its start.
   if (format == Format::kUnknown && file.name() == "personal-data.json") format = Format::kBackup;
+  if (format == Format::kUnknown && has_csv_name(file)) {
+    if (unknown_tables_.size() == kListsMax) return too_much_history();
+    unknown_tables_.push_back({file.shown_name(), nothing_to_import()});
+  }
   if (format == Format::kUnknown || format == Format::kSqliteLog) return {};
   if (format == Format::kSqlite) {
     return core::fail(
@@ -211,7 +225,9 @@ core::Result<History> read_history(std::string_view bytes, const std::string& na
   Reader reader;
   const Visitor visit = [&reader](Input& file) { return reader.read(file); };
   KADENZA_TRY_VOID(visit_files(bytes, name, visit));
-  return reader.finish();
+  KADENZA_TRY(auto history, reader.finish());
+  for (auto& table : reader.take_unknown_tables()) history.skipped.push_back(std::move(table));
+  return history;
 }
 
 }  // namespace kadenza::rules::importing

@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "rules/importing/history.hpp"
 #include "rules/importing/input.hpp"
@@ -27,7 +29,10 @@ enum class Format : std::uint8_t {
   kSqliteLog
 };
 
-/// By the content of Input::head(). Pure.
+/// Why a file of an unknown format is skipped.
+core::Message nothing_to_import();
+
+/// Detects the format from the bytes that Input::head() returns. Pure.
 Format recognise(std::string_view head);
 
 /// Reads files of any known format into one History, and ignores the others, which archives are full of. A
@@ -42,6 +47,8 @@ class Reader {
   core::Result<void> read(Input& file);
   /// How many files so far were imported, or listed in History::skipped.
   std::size_t recognised() const { return recognised_; }
+  /// The CSV files since the last call that are not tables of songs. They do not count as recognised.
+  std::vector<Skipped> take_unknown_tables() { return std::exchange(unknown_tables_, {}); }
   /// kInvalidArgument if no file had anything to import.
   core::Result<History> finish();
 
@@ -55,6 +62,7 @@ class Reader {
   UniqueEntries entries_{history_};
   SpotifyReader spotify_{entries_};
   ListenBrainzReader listenbrainz_{entries_};
+  std::vector<Skipped> unknown_tables_;
   std::size_t recognised_ = 0;
   bool found_ = false, has_own_file_ = false;
 };

@@ -33,6 +33,15 @@ std::string plist(const std::string& content) {
          content + "</dict></plist>";
 }
 
+TEST(ImportUnknownFiles, AreListedIfTheyAreTables) {
+  Reader reader;
+  const Visitor visit = [&reader](Input& file) { return reader.read(file); };
+  for (const char* name : {"odd.CSV", "._odd.csv", "notes.txt"})
+    ASSERT_TRUE(visit_files("One,Two\n1,2\n", name, visit).has_value());
+  EXPECT_EQ(reader.take_unknown_tables().size(), 1U);
+  EXPECT_EQ(reader.recognised(), 0U);
+}
+
 TEST(ImportDurations, MayHaveASpreadsheetsSpacesAndUnit) {
   for (const std::string duration : {"215\u00A0000", "215\u202F000,00", "215000 ms"}) {
     EXPECT_EQ(labels_in("Track Name;Artist Name;Duration (ms)\nNoon;Ana;" + duration + "\n"),
