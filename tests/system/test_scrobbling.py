@@ -114,11 +114,12 @@ def test_unsent_plays_follow_their_user_into_a_cluster(hosts, lan, services, nex
 
 
 def test_every_play_reaches_maloja(hosts, lan, services):
-    node = hosts.host(lan).node(*ALONE).start()
+    node = hosts.host(lan).node(*ALONE, "--public-url", "http://music.example").start()
     artists = [f"{digit}f8a5c2e-1b3d-4e6f-8a9b-0c1d2e3f4a5b" for digit in "01"]
     frames = [("TPE1", mp3.text("Heron\0Otter")), ("TXXX", mp3.text("\0".join(["MusicBrainz Artist Id", *artists])))]
     songs = [node.stored(mp3.id3([("TIT2", mp3.text(title)), *frames]) + mp3.melody(ord(title))) for title in "abc"]
     connect_listenbrainz(node, services)
+    assert services.user_agent.endswith(" ( http://music.example )")
     scrobble(node, "configure", "listenbrainz", "--contact", "admin@music.example")
     start = int(time.time()) - 3600
     services.like_maloja = True
@@ -128,6 +129,7 @@ def test_every_play_reaches_maloja(hosts, lan, services):
     wait_until(lambda: status(node)["waiting"] == 0, "the queue is empty")
     assert [title for title, _ in services.listens] == list("axyaaabc")
     assert services.last_listen["additional_info"]["artist_mbids"] == artists
+    assert services.last_listen["additional_info"].keys() & {"duration", "duration_ms"} == {"duration"}
     assert services.user_agent.endswith(" ( admin@music.example )")
 
 

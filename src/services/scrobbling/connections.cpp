@@ -15,7 +15,6 @@ namespace kadenza::services::scrobbling {
 namespace {
 
 constexpr std::string_view kForAll;
-constexpr const char* kMaintainers = "maintainers@kadenza.example";  ///< as in packaging/debian/control
 constexpr std::size_t kConnectionIdBytes = 5;
 constexpr std::size_t kRemoteUserBytesMax = 64;
 
@@ -36,7 +35,7 @@ core::Result<ServiceConfig> Connections::config(Service service) const {
   if (service == Service::kListenBrainz) {
     KADENZA_TRY(const auto contact, book_.secret(kForAll, secret_name(service, "contact")));
     return ServiceConfig{.url = url.value_or(std::string(kListenBrainzUrl)),
-                         .contact = contact.value_or(kMaintainers)};
+                         .contact = contact.value_or(default_contact_)};
   }
   KADENZA_TRY(const auto approval_url, book_.secret(kForAll, secret_name(service, "approval-url")));
   KADENZA_TRY(const auto api, book_.secret(kForAll, secret_name(service, "api")));

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "core/error.hpp"
 #include "core/scrobbling.hpp"
@@ -29,7 +30,8 @@ struct Connection {
 /// Writes block.
 class Connections {
  public:
-  explicit Connections(accounts::AccountBook& book) : book_(book) {}
+  explicit Connections(accounts::AccountBook& book, std::string default_contact = {})
+      : book_(book), default_contact_(std::move(default_contact)) {}
 
   core::Result<ServiceConfig> config(Service service) const;
   /// The caller has validated `change`.
@@ -49,6 +51,7 @@ class Connections {
 
  private:
   accounts::AccountBook& book_;
+  const std::string default_contact_;
 };
 
 }  // namespace kadenza::services::scrobbling

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+#include <chrono>
 #include <string>
 #include <utility>
 
@@ -85,7 +86,9 @@ class ListenBrainz final : public Protocol {
   static boost::json::object entry_of(const Track& track) {
     boost::json::object info;
     info["submission_client"] = "Kadenza";
-    if (track.duration.count() > 0) info["duration_ms"] = track.duration.count();
+    // Maloja ignores "duration_ms", and ListenBrainz refuses a listen that has both.
+    const auto seconds = std::chrono::round<std::chrono::seconds>(track.duration).count();
+    if (seconds > 0) info["duration"] = seconds;
     if (track.number > 0) info["tracknumber"] = track.number;
     if (!track.isrc.empty()) info["isrc"] = track.isrc;
     if (!track.recording_mbid.empty()) info["recording_mbid"] = track.recording_mbid;

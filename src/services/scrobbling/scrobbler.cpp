@@ -78,7 +78,7 @@ core::Result<void> check_api_pair(const core::ScrobbleSettingsChange& change) {
 
 Scrobbler::Scrobbler(Parts parts)
     : parts_(std::move(parts)),
-      connections_(parts_.book),
+      connections_(parts_.book, parts_.public_url),
       queue_(parts_.queue_file, parts_.limits),
       senders_{
           Sender(Service::kListenBrainz, {connections_, queue_, parts_.web, parts_.clock, parts_.blocking}),

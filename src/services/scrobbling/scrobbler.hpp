@@ -45,6 +45,7 @@ class Scrobbler final : public core::Scrobbling {
     std::filesystem::path queue_file;
     std::function<core::Result<void>()> check_level;  ///< why the cluster cannot store connections yet
     QueueLimits limits = {};
+    std::string public_url = {};  ///< the contact for ListenBrainz unless an admin sets one; may be empty
   };
   /// Blocking. A queue that cannot be read is logged, and tried again with the next play.
   explicit Scrobbler(Parts parts);
