@@ -536,9 +536,9 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   const auto check_level = [this] {
     return cluster ? cluster->document().view()->require_level(core::kImportedHistory) : Result<void>();
   };
-  scrobbling = std::make_unique<operations::Scrobbling>(
-      operations::Scrobbling::Parts{personal_data->listeners(), everything, accounts().book(), clock,
-                                    io.get_executor(), blocking.get_executor(), options.data, check_level});
+  scrobbling = std::make_unique<operations::Scrobbling>(operations::Scrobbling::Parts{
+      personal_data->listeners(), everything, accounts().book(), clock, io.get_executor(),
+      blocking.get_executor(), options.data, check_level, options.public_url ? options.public_url->url : ""});
   dependencies.scrobbling = &scrobbling->scrobbler();
   dependencies.transcoder = transcoder.get();
   has_transcoder = true;

@@ -68,8 +68,16 @@ class ScrobbleWeb final : public services::scrobbling::Web {
 Scrobbling::Scrobbling(const Parts& parts)
     : sending_(boost::asio::make_strand(parts.io)),
       web_(std::make_unique<ScrobbleWeb>(sending_.strand())),
-      scrobbler_({parts.listeners, parts.library, parts.book, *web_, parts.clock, parts.blocking,
-                  parts.data / "scrobbles.db", parts.check_level}) {
+      scrobbler_({parts.listeners,
+                  parts.library,
+                  parts.book,
+                  *web_,
+                  parts.clock,
+                  parts.blocking,
+                  parts.data / "scrobbles.db",
+                  parts.check_level,
+                  {},
+                  parts.public_url}) {
   for (const auto one : core::kScrobbleServices)
     sending_.spawn_restarting([this, one] { return keep_sending(one); }, parts.clock, timers_);
 }

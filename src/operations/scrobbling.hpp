@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <string>
 
 #include <boost/asio/any_io_executor.hpp>
 
@@ -26,6 +27,7 @@ class Scrobbling {
     boost::asio::any_io_executor io, blocking;
     std::filesystem::path data;
     std::function<core::Result<void>()> check_level;
+    std::string public_url;  ///< may be empty
   };
   /// Blocking.
   explicit Scrobbling(const Parts& parts);
