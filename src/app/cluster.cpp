@@ -9,6 +9,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "core/await_on.hpp"
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/features.hpp"
 #include "core/log.hpp"
@@ -448,11 +449,12 @@ Task<Result<identity::Certificate>> Cluster::rotate_web_authority() {
 Task<void> Cluster::copy_web_authority() {
   std::optional<core::Digest> synchronised;
   std::string logged;
-  for (std::chrono::seconds pause = kRound;; co_await timers_.sleep_until(options_.clock->now() + pause)) {
+  constexpr core::Backoff kPauses{kRound, kCopyBackOffMax};
+  for (core::Duration pause = kRound;; co_await timers_.sleep_until(options_.clock->now() + pause)) {
     const core::Digest digest = document_->view()->digest;
     if (digest == synchronised) continue;
     const auto copied = co_await web_issuer_->synchronise();
-    pause = copied ? kRound : std::min(2 * pause, kCopyBackOffMax);
+    pause = copied ? kPauses.first : kPauses.next(pause);
     if (copied) {
       synchronised = digest;
     } else if (std::exchange(logged, copied.error().detail) != copied.error().detail) {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 /// Every link to a page of the player that a node hands out. `base` is the node's URL without a final slash.
-/// In a request it comes from views::link_base(), on the control socket from app::public_urls().
+/// In a request it comes from views::link_base(), on the control socket from operations::public_urls().
 namespace kadenza::core {
 
 inline std::string share_link(std::string base, std::string_view token) {

@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "core/percent_encoding.hpp"
 #include "core/sha256.hpp"
 #include "middleware/health.hpp"
 #include "middleware/json_answers.hpp"
@@ -30,7 +31,7 @@ std::string query_of(std::initializer_list<std::pair<std::string_view, std::stri
   std::string query;
   for (const auto& [name, value] : parameters) {
     if (!value.empty())
-      query += fmt::format("{}{}={}", query.empty() ? first : '&', name, percent_encoded(value));
+      query += fmt::format("{}{}={}", query.empty() ? first : '&', name, core::percent_encoded(value));
   }
   return query;
 }
@@ -228,14 +229,14 @@ core::Task<core::Result<std::string>> Client::fetch(std::string target) {
 
 core::Task<core::Result<SearchAnswer>> Client::search(std::string query, unsigned songs, unsigned others) {
   const std::string target = fmt::format("/api/v1/search?q={}&songs={}&albums={}&artists={}",
-                                         percent_encoded(query), songs, others, others);
+                                         core::percent_encoded(query), songs, others, others);
   Request request(http::verb::get, target);
   KADENZA_CO_TRY(json::object answer, co_await ask(request));
   co_return read_search(std::move(answer));
 }
 
 core::Task<core::Result<SongInfo>> Client::song(std::string id) {
-  const std::string target = "/api/v1/songs/" + percent_encoded(id);
+  const std::string target = "/api/v1/songs/" + core::percent_encoded(id);
   Request request(http::verb::get, target);
   KADENZA_CO_TRY(const json::object answer, co_await ask(request));
   co_return read_song(answer);
@@ -248,14 +249,14 @@ core::Task<core::Result<NetworkAnswer>> Client::network() {
 }
 
 core::Task<core::Result<LookupAnswer>> Client::lookup(std::string key) {
-  const std::string target = "/api/v1/network/lookup/" + percent_encoded(key);
+  const std::string target = "/api/v1/network/lookup/" + core::percent_encoded(key);
   Request request(http::verb::get, target);
   KADENZA_CO_TRY(json::object answer, co_await ask(request));
   co_return read_lookup(std::move(answer));
 }
 
 Download Client::audio(std::string_view id, std::uint64_t offset) {
-  return {nodes_, "/api/v1/songs/" + percent_encoded(id) + "/audio", offset};
+  return {nodes_, "/api/v1/songs/" + core::percent_encoded(id) + "/audio", offset};
 }
 
 core::Task<core::Result<LogIn>> Client::open_session(std::string text, bool known_everywhere) {

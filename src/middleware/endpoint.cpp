@@ -4,22 +4,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/text.hpp"
+
 namespace kadenza::middleware {
-namespace {
-
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
-}  // namespace
 
 core::Result<std::vector<Endpoint>> parse_servers(std::string_view list) {
   std::vector<Endpoint> servers;
   for (std::size_t begin = 0; begin <= list.size();) {
     const std::size_t end = std::min(list.find(',', begin), list.size());
-    const std::string_view item = trimmed(list.substr(begin, end - begin));
+    const std::string_view item = core::trimmed(list.substr(begin, end - begin));
     begin = end + 1;
     if (item.empty()) continue;
     KADENZA_TRY(Endpoint endpoint, parse_endpoint(item));

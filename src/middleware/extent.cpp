@@ -1,23 +1,17 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "middleware/extent.hpp"
 
-#include <charconv>
 #include <limits>
 
 #include <fmt/format.h>
+
+#include "core/text.hpp"
 
 namespace kadenza::middleware {
 namespace {
 
 constexpr unsigned kOk = 200;
 constexpr unsigned kPartialContent = 206;
-
-std::optional<std::uint64_t> number(std::string_view text) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 /// "bytes FIRST-LAST/SIZE" (RFC 9110 section 14.4).
 std::optional<Extent> parse_content_range(std::string_view text) {
@@ -27,9 +21,9 @@ std::optional<Extent> parse_content_range(std::string_view text) {
   const std::size_t dash = text.find('-');
   const std::size_t slash = text.find('/');
   if (dash == std::string_view::npos || slash == std::string_view::npos || slash < dash) return std::nullopt;
-  const auto first = number(text.substr(0, dash));
-  const auto last = number(text.substr(dash + 1, slash - dash - 1));
-  const auto size = number(text.substr(slash + 1));
+  const auto first = core::parse_integer<std::uint64_t>(text.substr(0, dash));
+  const auto last = core::parse_integer<std::uint64_t>(text.substr(dash + 1, slash - dash - 1));
+  const auto size = core::parse_integer<std::uint64_t>(text.substr(slash + 1));
   if (!first || !last || !size || *last < *first || *last >= *size) return std::nullopt;
   return Extent{.first = *first, .end = *last + 1, .size = *size, .etag = {}};
 }
@@ -50,7 +44,8 @@ std::optional<Extent> extent_of(unsigned status, std::string_view content_length
   std::optional<Extent> extent;
   if (status == kPartialContent) {
     extent = parse_content_range(content_range);
-  } else if (const auto length = number(content_length); length && status == kOk) {
+  } else if (const auto length = core::parse_integer<std::uint64_t>(content_length);
+             length && status == kOk) {
     extent = Extent{.first = 0, .end = *length, .size = *length, .etag = {}};
   }
   if (extent) extent->etag = etag;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "middleware/failover.hpp"
 
-#include <charconv>
 #include <random>
 
 #include <boost/asio/steady_timer.hpp>
@@ -12,6 +11,7 @@
 
 #include "core/copying_time.hpp"
 #include "core/message_json.hpp"
+#include "core/text.hpp"
 #include "middleware/health.hpp"
 #include "middleware/hedged_ask.hpp"
 #include "middleware/retry.hpp"
@@ -40,10 +40,9 @@ Timeouts upload_timeouts(Timeouts timeouts, std::uint64_t bytes) {
 
 std::optional<std::chrono::seconds> retry_after(const Response& response) {
   const std::string_view text = response.header(http::field::retry_after);
-  unsigned seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return std::chrono::seconds(seconds);
+  const auto seconds = core::parse_integer<unsigned>(text);
+  if (!seconds) return std::nullopt;
+  return std::chrono::seconds(*seconds);
 }
 
 core::Errc code_of_status(unsigned status) {

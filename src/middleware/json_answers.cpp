@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "middleware/json_answers.hpp"
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 
 namespace kadenza::middleware {
@@ -8,35 +9,23 @@ namespace kadenza::middleware {
 namespace json = boost::json;
 
 std::string text(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+  return core::json_text(object, key);
 }
 
 std::uint64_t whole_number(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr) return 0;
-  boost::system::error_code error;
-  const auto result = value->to_number<std::uint64_t>(error);
-  return error ? 0 : result;
+  return core::json_number(object, key);
 }
 
 bool flag(const json::object& object, std::string_view key, bool otherwise) {
-  const json::value* value = object.if_contains(key);
-  return value != nullptr && value->is_bool() ? value->get_bool() : otherwise;
+  return core::json_flag(object, key, otherwise);
 }
 
 std::span<const json::value> items(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr || !value->is_array()) return {};
-  return {value->get_array().data(), value->get_array().size()};
+  return core::json_items(object, key);
 }
 
 std::vector<std::string> texts(const json::object& object, std::string_view key) {
-  std::vector<std::string> found;
-  for (const json::value& item : items(object, key)) {
-    if (item.is_string()) found.emplace_back(item.get_string());
-  }
-  return found;
+  return core::json_texts(object, key);
 }
 
 std::vector<core::Message> messages(const json::object& object, std::string_view key) {
@@ -62,11 +51,7 @@ void for_each_object(const json::object& object, std::string_view key, Read read
 }
 
 std::optional<double> real(const json::object& object, std::string_view key) {
-  const json::value* value = object.if_contains(key);
-  if (value == nullptr) return std::nullopt;
-  boost::system::error_code error;
-  const auto result = value->to_number<double>(error);
-  return error ? std::nullopt : std::optional(result);
+  return core::json_number_as<double>(core::json_member(object, key));
 }
 
 std::vector<NetworkContactInfo> contacts(const json::object& object, std::string_view key) {

@@ -4,27 +4,24 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/backoff.hpp"
+
 namespace kadenza::middleware {
 namespace {
 
 namespace http = boost::beast::http;
 using std::chrono::milliseconds;
 
-constexpr unsigned kDoublingsMax = 20;
 constexpr Backoff kBetweenRounds{milliseconds(100), milliseconds(1000)};
 constexpr core::Duration kHedgeLeast = milliseconds(150);
 constexpr core::Duration kHedgeMost = milliseconds(1000);
 constexpr core::Duration kStall = milliseconds(200);
 constexpr core::Duration kStallMost = milliseconds(6400);
 
-core::Duration doubled(core::Duration first, std::size_t times, core::Duration most) {
-  return std::min<core::Duration>(most, first * (1LL << std::min<std::size_t>(times, kDoublingsMax)));
-}
-
 }  // namespace
 
 core::Duration Backoff::pause(unsigned failures, core::Random& random) const {
-  const core::Duration longest = doubled(first, failures, most);
+  const core::Duration longest = core::Backoff{first, most}.doubled(failures);
   const auto half = static_cast<std::uint64_t>(longest.count() / 2);
   return core::Duration(static_cast<core::Duration::rep>(half + random.below(half + 1)));
 }
@@ -85,11 +82,12 @@ std::optional<core::Duration> Rounds::next(core::Duration elapsed,
 core::Duration hedge_after(std::optional<core::Duration> round_trip, std::size_t asked) {
   constexpr int kUsualTimes = 4;
   const core::Duration usual = round_trip.value_or(core::Duration::zero());
-  return doubled(std::clamp(usual * kUsualTimes, kHedgeLeast, kHedgeMost), asked - 1, kHedgeMost);
+  return core::Backoff{std::clamp(usual * kUsualTimes, kHedgeLeast, kHedgeMost), kHedgeMost}.doubled(asked -
+                                                                                                     1);
 }
 
 core::Duration stall_limit(unsigned fruitless) {
-  return doubled(kStall, fruitless, kStallMost);
+  return core::Backoff{kStall, kStallMost}.doubled(fruitless);
 }
 
 }  // namespace kadenza::middleware

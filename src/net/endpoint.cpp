@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "net/endpoint.hpp"
 
-#include <charconv>
-
 #include <boost/url.hpp>
 #include <fmt/format.h>
+
+#include "core/text.hpp"
 
 namespace kadenza::net {
 namespace {
@@ -51,9 +51,8 @@ core::Result<Endpoint> parse_endpoint(std::string_view text, std::uint16_t http_
   if (endpoint.host.empty()) return bad_url(text, core::message("url_host_missing", "the host is missing"));
   endpoint.port = endpoint.tls ? kHttpsPort : http_port;
   if (url.has_port()) {
-    const std::string port(url.port());
-    const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), endpoint.port);
-    if (error != std::errc() || end != port.data() + port.size() || endpoint.port == 0)
+    endpoint.port = core::parse_integer<std::uint16_t>(url.port()).value_or(0);
+    if (endpoint.port == 0)
       return bad_url(text, core::message("url_port_invalid", "the port must be 1 to 65535"));
   }
   endpoint.prefix = std::string(url.encoded_path());

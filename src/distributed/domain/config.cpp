@@ -8,6 +8,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "distributed/identity/certificate.hpp"
 #include "distributed/identity/web_names.hpp"
 #include "services/crdt/codec.hpp"
@@ -40,11 +41,6 @@ std::unexpected<core::Error> invalid(core::Message detail) {
   return core::fail(core::Errc::kInvalidArgument, std::move(detail));
 }
 
-std::string text_in(const boost::json::object& params, std::string_view key) {
-  const auto* value = params.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
 /// Letters, digits and `others`: nothing that could end a URL's parameter or a header.
 bool consists_of(std::string_view text, std::string_view others) {
   return std::ranges::all_of(text, [others](char c) {
@@ -70,7 +66,7 @@ core::Result<std::string> domain_name(std::string text, bool duck) {
 
 core::Result<void> take_url(const boost::json::object& params, std::string_view key, std::string& url) {
   if (!params.contains(key)) return {};
-  url = text_in(params, key);
+  url = core::json_text(params, key);
   if (!url.starts_with("https://") || url.size() > kServiceUrlBytesMax || !consists_of(url, ":/.-_~[]")) {
     return invalid(core::message(
         "domain_url_invalid", "The setting {} must be an https:// URL without a query, of at most {} bytes.",
@@ -81,7 +77,7 @@ core::Result<void> take_url(const boost::json::object& params, std::string_view 
 
 core::Result<void> take_roots(const boost::json::object& params, Config& config) {
   if (!params.contains("trusted_roots")) return {};
-  const std::string pem = text_in(params, "trusted_roots");
+  const std::string pem = core::json_text(params, "trusted_roots");
   if (pem.size() > kRootsBytesMax || (!pem.empty() && !identity::certificates_from_pem(pem))) {
     return invalid(core::message("domain_roots_invalid",
                                  "The trusted roots must be PEM certificates, {} bytes at most.",
@@ -118,7 +114,7 @@ core::Result<void> take_port(const boost::json::object& params, Config& config) 
 
 core::Result<Config> parse_config(const boost::json::object& params, const std::optional<Config>& previous) {
   Config config = previous.value_or(Config());
-  const std::string provider = text_in(params, "provider");
+  const std::string provider = core::json_text(params, "provider");
   const bool duck = provider == "duckdns";
   const auto* defaults = std::ranges::find(kProviders, provider, &ProviderDefaults::name);
   if (defaults == kProviders.end())
@@ -131,8 +127,8 @@ core::Result<Config> parse_config(const boost::json::object& params, const std::
     config.set_update_url(defaults->update_url);
     config.set_propagation_seconds(defaults->propagation_seconds);
   }
-  KADENZA_TRY(*config.mutable_name(), domain_name(text_in(params, "name"), duck));
-  config.set_token(text_in(params, "token"));
+  KADENZA_TRY(*config.mutable_name(), domain_name(core::json_text(params, "name"), duck));
+  config.set_token(core::json_text(params, "token"));
   if (config.token().empty() || config.token().size() > kTokenBytesMax ||
       !consists_of(config.token(), "-_")) {
     return invalid(

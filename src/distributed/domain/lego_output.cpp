@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/message_ids.hpp"
 #include "distributed/domain/records.hpp"
 
 namespace kadenza::distributed::domain {
@@ -54,7 +55,7 @@ core::Result<void> check_lego_flags(std::string_view help) {
 }
 
 bool is_authority_busy(const Failure& failure) {
-  return failure.detail.id() == "domain_authority_busy";
+  return failure.detail.is(core::message_ids::kDomainAuthorityBusy);
 }
 
 Failure parse_lego_failure(std::string_view output, core::WallTime now) {

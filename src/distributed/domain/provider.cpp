@@ -10,6 +10,7 @@
 #include <boost/json/parse.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "distributed/domain/config.hpp"
 #include "distributed/domain/provider_apis.hpp"
 
@@ -69,9 +70,7 @@ std::string_view type_name(RecordType type) {
 }
 
 std::string string_at(const boost::json::value& json, std::string_view pointer) {
-  boost::json::error_code error;
-  const auto* value = json.find_pointer(pointer, error);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+  return core::json_text(core::json_at(json, pointer));
 }
 
 core::Result<void> add_value(RecordValues& values, RecordType type, std::string text) {

@@ -6,6 +6,8 @@
 #include <functional>
 #include <utility>
 
+#include "core/backoff.hpp"
+
 namespace kadenza::distributed::domain {
 namespace {
 
@@ -27,9 +29,10 @@ core::WallTime below_limit_at(std::vector<core::WallTime> times, std::size_t lim
 }
 
 std::chrono::minutes back_off_after(const Order& order) {
-  const int factor = 1 << std::min(order.repeats(), 6U);
-  if (order.outcome() == Order::NOT_SENT) return std::chrono::minutes(std::min(factor, 60));
-  return std::chrono::hours(std::min(factor, 12));
+  constexpr core::Backoff kNotSent{std::chrono::minutes(1), kHour};
+  constexpr core::Backoff kFailed{kHour, std::chrono::hours(12)};
+  const core::Backoff backoff = order.outcome() == Order::NOT_SENT ? kNotSent : kFailed;
+  return std::chrono::floor<std::chrono::minutes>(backoff.doubled(order.repeats()));
 }
 
 }  // namespace

@@ -2,12 +2,13 @@
 #include "distributed/domain/replies.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <ctime>
 
 #include <boost/json/parse.hpp>
+
+#include "core/text.hpp"
 
 namespace kadenza::distributed::domain {
 namespace {
@@ -24,10 +25,8 @@ std::optional<core::WallTime> parse_time(std::string_view text, const char* form
 }
 
 std::optional<core::WallTime> parse_retry_after(std::string_view value, core::WallTime now) {
-  std::uint64_t seconds = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), seconds);
-  if (error == std::errc() && end == value.data() + value.size()) {
-    const auto limited = std::min(seconds, static_cast<std::uint64_t>(kRetryAfterMax.count()));
+  if (const auto seconds = core::parse_integer<std::uint64_t>(value)) {
+    const auto limited = std::min(*seconds, static_cast<std::uint64_t>(kRetryAfterMax.count()));
     return now + std::chrono::seconds(limited);
   }
   const auto date = parse_time(value, kHttpDate);

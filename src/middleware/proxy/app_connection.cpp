@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include <boost/asio/write.hpp>
 #include <boost/beast/http/read.hpp>
@@ -11,6 +10,8 @@
 
 #include "core/await_tuple.hpp"
 #include "core/log.hpp"
+#include "core/percent_encoding.hpp"
+#include "core/text.hpp"
 #include "middleware/retry.hpp"
 
 namespace kadenza::middleware {
@@ -32,11 +33,7 @@ constexpr std::chrono::seconds kWrite{60};
 constexpr std::chrono::seconds kLinger{5};
 
 std::optional<std::uint64_t> length_of(const Response& response) {
-  const std::string_view text = response.header(http::field::content_length);
-  std::uint64_t length = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), length);
-  if (error != std::errc() || text.empty() || end != text.data() + text.size()) return std::nullopt;
-  return length;
+  return core::parse_integer<std::uint64_t>(response.header(http::field::content_length));
 }
 
 /// What an app did wrong that sent no proper head; none: it went away.
@@ -72,10 +69,8 @@ core::Task<core::Result<void>> move_form_to_query(Request& request) {
   }
   std::string target(request.head.target());
   target += target.contains('?') ? '&' : '?';
-  for (const std::uint8_t byte : form) {
-    const bool is_plain = byte > ' ' && byte < 0x7F && byte != '#';
-    target += is_plain ? std::string(1, static_cast<char>(byte)) : fmt::format("%{:02X}", byte);
-  }
+  const auto is_plain = [](unsigned char byte) { return byte > ' ' && byte < 0x7F && byte != '#'; };
+  target += core::percent_encoded(std::string(form.begin(), form.end()), is_plain);
   request.head.method(http::verb::get);
   request.head.target(target);
   request.head.erase(http::field::content_type);

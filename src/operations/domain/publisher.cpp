@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/backoff.hpp"
 #include "core/log.hpp"
 #include "distributed/connectivity/addresses.hpp"
 #include "distributed/domain/config.hpp"
@@ -25,8 +26,7 @@ constexpr int kFailedProbesOfDeadAddress = 2;
 constexpr std::chrono::seconds kNameLookupTimeout{5};
 /// The records' TTL of 60 s, and their way to the provider's servers.
 constexpr std::chrono::seconds kDnsCacheTime{90};
-constexpr std::chrono::minutes kProviderRetryMin{1};
-constexpr std::chrono::minutes kProviderRetryMax{15};
+constexpr core::Backoff kProviderRetry{std::chrono::minutes(1), std::chrono::minutes(15)};
 
 bool lists(const std::vector<std::string>& addresses, const std::string& address) {
   return std::ranges::find(addresses, address) != addresses.end();
@@ -65,7 +65,7 @@ std::vector<std::string> assumed_addresses(const domain::State& state, const cor
 
 bool Publisher::Retry::allows(std::string next, core::Instant now) {
   if (next == request && now < at) return false;
-  back_off = next == request ? std::min<core::Duration>(2 * back_off, kProviderRetryMax) : kProviderRetryMin;
+  back_off = next == request ? kProviderRetry.next(back_off) : kProviderRetry.first;
   request = std::move(next);
   at = now + back_off;
   return true;

@@ -17,6 +17,7 @@
 #include "core/await_on.hpp"
 #include "core/base32.hpp"
 #include "core/blocking.hpp"
+#include "core/json_getters.hpp"
 #include "core/json_input.hpp"
 #include "core/message_json.hpp"
 #include "core/song_editor.hpp"
@@ -37,25 +38,8 @@ constexpr auto kRestoreListingLifetime = std::chrono::minutes(5);
 constexpr core::Duration kGaugesPeriodMin = std::chrono::minutes(1), kGaugesPeriodMax = std::chrono::hours(1);
 constexpr int kGaugesShare = 100;
 
-std::optional<std::string> folder_text(const boost::json::object& params, std::string_view name) {
-  const auto* value = params.if_contains(name);
-  if (value == nullptr || !value->is_string()) return std::nullopt;
-  return std::string(value->get_string());
-}
-
 std::string folder_param(const boost::json::object& params) {
-  return folder_text(params, "folder").value_or("");
-}
-
-bool folder_flag(const boost::json::object& params, std::string_view name) {
-  const auto* value = params.if_contains(name);
-  return value != nullptr && value->is_bool() && value->get_bool();
-}
-
-std::uint64_t folder_number(const boost::json::object& params, std::string_view name) {
-  const auto* value = params.if_contains(name);
-  boost::system::error_code zero;
-  return value != nullptr ? value->to_number<std::uint64_t>(zero) : 0;
+  return core::json_text(params, "folder");
 }
 
 std::string path_in_base32(const std::string& path) {
@@ -63,7 +47,7 @@ std::string path_in_base32(const std::string& path) {
 }
 
 core::Result<std::string> path_param(const boost::json::object& params, std::string_view name) {
-  const auto text = folder_text(params, name).value_or("");
+  const auto text = core::json_text(params, name);
   std::vector<std::uint8_t> raw(text.size() * 5 / 8);
   if (!core::base32_decode(text, raw))
     return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
@@ -348,19 +332,15 @@ boost::json::object LibraryFolders::listed_json(const services::file_lists::List
 LibraryFolders::Answer LibraryFolders::add(boost::json::object params) {
   folders::AddRequest request;
   KADENZA_CO_TRY(request.path, distributed::control::text_param(params, "path"));
-  request.owner = folder_text(params, "owner").value_or("");
-  request.id = folder_text(params, "id").value_or("");
-  request.encoding = folder_text(params, "encoding");
-  if (params.contains("all_files")) request.all_files = folder_flag(params, "all_files");
-  if (params.contains("guess")) request.guess = folder_flag(params, "guess");
-  if (const auto* patterns = params.if_contains("exclude"); patterns != nullptr && patterns->is_array()) {
-    request.exclude.emplace();
-    for (const auto& pattern : patterns->get_array()) {
-      if (pattern.is_string()) request.exclude->emplace_back(pattern.get_string());
-    }
-  }
-  request.release_copies = folder_flag(params, "release_copies");
-  request.visible = folder_flag(params, "visible");
+  request.owner = core::json_text(params, "owner");
+  request.id = core::json_text(params, "id");
+  if (core::json_member(params, "encoding").is_string())
+    request.encoding = core::json_text(params, "encoding");
+  if (params.contains("all_files")) request.all_files = core::json_flag(params, "all_files");
+  if (params.contains("guess")) request.guess = core::json_flag(params, "guess");
+  if (core::json_member(params, "exclude").is_array()) request.exclude = core::json_texts(params, "exclude");
+  request.release_copies = core::json_flag(params, "release_copies");
+  request.visible = core::json_flag(params, "visible");
   KADENZA_CO_TRY(const auto folder, co_await service_->add(std::move(request)));
   co_return folder_json(*folder);
 }
@@ -381,7 +361,7 @@ LibraryFolders::Answer LibraryFolders::list(boost::json::object params) {
 LibraryFolders::Answer LibraryFolders::progress(boost::json::object params) {
   const folders::Context& context = service_->context();
   KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
-  const auto awaited = folder_number(params, "scan");
+  const auto awaited = core::json_number(params, "scan");
   const auto until = context.clock.now() + kProgressWait;
   boost::json::array all;
   for (const auto& folder : selected) {
@@ -416,7 +396,7 @@ LibraryFolders::Answer LibraryFolders::status(boost::json::object params) {
 LibraryFolders::Answer LibraryFolders::files(boost::json::object params) {
   KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
   KADENZA_CO_TRY(const auto selected, service_->select(found.listed.id));
-  const auto cursor = folder_text(params, "cursor").value_or("");
+  const auto cursor = core::json_text(params, "cursor");
   std::size_t first = 0;
   std::from_chars(cursor.data(), cursor.data() + cursor.size(), first);
   if (first == 0 || listed_id_ != found.listed.id) {
@@ -442,26 +422,27 @@ LibraryFolders::Answer LibraryFolders::scan(boost::json::object params) {
   KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
   boost::json::array all;
   for (const auto& folder : selected) {
-    if (folder_flag(params, "suspect")) {  // a repaired file may have the size and times of the damaged one
+    if (core::json_flag(params,
+                        "suspect")) {  // a repaired file may have the size and times of the damaged one
       KADENZA_CO_TRY_VOID(co_await folder->state().list.load());
       for (const auto& entry : folder->state().list->known().files()) {
         if (entry.second.suspect && !entry.second.deleted) folder->read_again(entry.first);
       }
     }
-    folder->request_scan(folder_flag(params, "full"), folder_flag(params, "release_copies"));
+    folder->request_scan(core::json_flag(params, "full"), core::json_flag(params, "release_copies"));
     all.emplace_back(folder_json(*folder));
   }
   co_return under_key("folders", std::move(all));
 }
 
 LibraryFolders::Answer LibraryFolders::remove(boost::json::object params) {
-  const bool forget = folder_flag(params, "forget");
+  const bool forget = core::json_flag(params, "forget");
   KADENZA_CO_TRY(const auto removed, co_await service_->remove(folder_param(params), forget));
   co_return listed_json(removed);
 }
 
 LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
-  const bool all = folder_flag(params, "all"), dry_run = folder_flag(params, "dry_run");
+  const bool all = core::json_flag(params, "all"), dry_run = core::json_flag(params, "dry_run");
   KADENZA_CO_TRY(const auto pruned, co_await service_->prune(folder_param(params), all, dry_run));
   boost::json::array songs;
   for (const core::Song& song : pruned.songs) {
@@ -495,7 +476,7 @@ LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
 }
 
 LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
-  const bool dry_run = folder_flag(params, "dry_run");
+  const bool dry_run = core::json_flag(params, "dry_run");
   KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
   KADENZA_CO_TRY(const auto erased, co_await service_->erase(folder_param(params), path, dry_run));
   boost::json::object answer{
@@ -522,7 +503,7 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
   KADENZA_CO_TRY(const auto after, path_param(params, "cursor"));
   core::JsonInput input;
   const folders::BackupQuery query{input.time(core::JsonInput::member(params, "at"), "at"),
-                                   folder_flag(params, "suspect")};
+                                   core::json_flag(params, "suspect")};
   KADENZA_CO_TRY_VOID(core::Result<void>(input.result()));
   if (after.empty() || !restoring_ || restoring_->id != found.listed.id || restoring_->query != query ||
       context.clock.now() > restoring_->valid_until) {
@@ -546,13 +527,13 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
 }
 
 LibraryFolders::Answer LibraryFolders::read(boost::json::object params) {
-  const auto song = core::SongId::parse(folder_text(params, "song").value_or(""));
-  const auto hash = core::Digest::parse(folder_text(params, "hash").value_or(""));
+  const auto song = core::SongId::parse(core::json_text(params, "song"));
+  const auto hash = core::Digest::parse(core::json_text(params, "hash"));
   if (!song || !hash) co_return core::fail(core::Errc::kInvalidArgument, "“song” and “hash” must be ids");
-  const core::ByteRange range{folder_number(params, "offset"), folder_number(params, "length")};
+  const core::ByteRange range{core::json_number(params, "offset"), core::json_number(params, "length")};
   KADENZA_CO_TRY(const auto bytes, co_await folders::read_backup(service_->context(), *song, *hash, range));
   boost::json::object answer;
-  if (folder_flag(params, "raw")) {
+  if (core::json_flag(params, "raw")) {
     answer["payload"] = std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
     co_return answer;
   }
@@ -565,7 +546,7 @@ LibraryFolders::Answer LibraryFolders::read(boost::json::object params) {
 LibraryFolders::Answer LibraryFolders::trash(boost::json::object params) {
   const folders::Context& context = service_->context();
   const core::Principal on_host{"", core::Role::kAdmin};
-  const core::PageRequest page{core::kPageLimitMax, folder_text(params, "cursor").value_or("")};
+  const core::PageRequest page{core::kPageLimitMax, core::json_text(params, "cursor")};
   KADENZA_CO_TRY(const auto text, co_await views::trash_page_json(context.library.editor()->trash(), on_host,
                                                                   page, context.deadline()));
   co_return boost::json::parse(text);

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
@@ -35,7 +36,7 @@ using core::Result;
 using core::Task;
 
 constexpr std::chrono::seconds kWatchEvery{5};
-constexpr std::chrono::seconds kRenewalBackoffMax{60};
+constexpr core::Backoff kRenewalBackoff{kWatchEvery, std::chrono::seconds(60)};
 constexpr std::chrono::seconds kRetry{1};
 constexpr std::chrono::seconds kIssuerPatience{30};
 
@@ -288,7 +289,7 @@ Task<void> Https::watch(std::function<Result<void>()> reload) {
 Task<void> Https::renew() {
   asio::steady_timer timer(co_await asio::this_coro::executor);
   std::optional<core::WallTime> failed_at;  // by the wall clock, so that a correction ends the back-off
-  std::chrono::seconds back_off{};
+  core::Duration back_off{};
   std::string logged;
   while (true) {
     timer.expires_after(kWatchEvery);
@@ -297,7 +298,7 @@ Task<void> Https::renew() {
     if (failed_at && std::chrono::abs(now - *failed_at) < back_off) continue;
     auto refreshed = co_await own_->refresh();
     failed_at = refreshed ? std::nullopt : std::optional(now);
-    back_off = refreshed ? std::chrono::seconds() : std::clamp(2 * back_off, kWatchEvery, kRenewalBackoffMax);
+    back_off = refreshed ? core::Duration() : kRenewalBackoff.next(back_off);
     const std::string error = refreshed ? "" : refreshed.error().detail;
     if (std::exchange(logged, error) != error && !refreshed)
       core::log::warn("cannot renew the HTTPS certificate: {}", error);
