@@ -288,9 +288,12 @@ def test_files_that_come_together_count_no_play_twice(user):
 
 def test_the_history_tells_the_length_of_a_liked_song(user):
     stream = {"endTime": "2022-06-26 00:34", "artistName": "Élodie", "trackName": "Rivière", "msPlayed": 180_000}
-    liked = [{"artist": artist, "track": title, "album": "Hits"} for title, artist, *_ in TUNES.values()]
-    post(user, zipped({"YourLibrary.json": json.dumps({"tracks": liked}), "History.json": json.dumps([stream])}))
-    assert annotations(user) == {"dawn": (True, 0, 0), "noon": (True, 0, 0)}
+    streams = [stream, stream | {"artistName": "Ana Ruiz", "trackName": "Noon", "msPlayed": 31_000}]
+    # A single matches unless its length differs; a compilation only if its length agrees.
+    liked = [{"artist": artist, "track": title, "album": "Hits" if title == "Noon" else title}
+             for title, artist, *_ in TUNES.values()]
+    post(user, zipped({"YourLibrary.json": json.dumps({"tracks": liked}), "History.json": json.dumps(streams)}))
+    assert annotations(user) == {"dawn": (True, 0, 0), "noon": (True, 0, 1)}
 
 
 def test_tables_of_other_tools_become_what_they_are(user):
