@@ -6,6 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
+#include "core/message_ids.hpp"
+#include "core/percent_encoding.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/requests.hpp"
 #include "rules/importing/own_formats.hpp"
@@ -26,11 +29,10 @@ bool is_local_file(const rules::importing::Entry& song) {
 core::Task<core::Result<boost::json::value>> HistorySender::post(std::string bytes, std::string user,
                                                                  bool dry_run) {
   auto target =
-      user.empty() ? "/api/v1/me/import" : "/api/v1/users/" + middleware::percent_encoded(user) + "/import";
+      user.empty() ? "/api/v1/me/import" : "/api/v1/users/" + core::percent_encoded(user) + "/import";
   const auto add = [&target](std::string_view name, const std::string& value) {
     if (!value.empty())
-      target +=
-          fmt::format("{}{}={}", target.contains('?') ? '&' : '?', name, middleware::percent_encoded(value));
+      target += fmt::format("{}{}={}", target.contains('?') ? '&' : '?', name, core::percent_encoded(value));
   };
   if (dry_run) add("dry_run", "true");
   if (options_.restore) add("restore", "true");
@@ -62,7 +64,7 @@ bool HistorySender::identify(rules::importing::History& history) {
 
 core::Task<core::Result<void>> HistorySender::hash_wanted(rules::importing::History& history) {
   KADENZA_CO_TRY(const auto report, co_await post(rules::importing::write_lines(history), "", true));
-  for (const auto& wanted : list_in(report, "hash_wanted")) {
+  for (const auto& wanted : core::json_items(report, "hash_wanted")) {
     boost::system::error_code other;
     const auto index = wanted.to_number<rules::importing::EntryIndex>(other);
     if (other || index >= history.entries().size() || !is_local_file(history[index])) continue;
@@ -82,7 +84,7 @@ core::Task<core::Result<boost::json::value>> HistorySender::send(rules::importin
   auto lines = rules::importing::write_lines(history);
   history = rules::importing::History();
   auto report = co_await post(std::move(lines), std::move(user), options_.dry_run);
-  if (!report && report.error().detail.id() == "incomplete_personal_export") {
+  if (!report && report.error().detail.is(core::message_ids::kIncompletePersonalExport)) {
     co_return core::fail(core::Errc::kConflict, tr("This node has no dry run and imports only Kadenza's own "
                                                    "exports. Upgrade it to version 0.5 or later."));
   }

@@ -12,7 +12,9 @@
 
 namespace kadenza::interface {
 
-/// What the files and folders of an import hold: exactly one of the three. Blocking; one thread.
+/// Reads the files and folders named on the command line. After a successful read(), exactly one of
+/// `history`, `backup` and `navidrome` is set. The destructor removes an unpacked database. It blocks and is
+/// not thread-safe.
 class ImportFiles {
  public:
   ImportFiles() = default;
@@ -20,8 +22,8 @@ class ImportFiles {
   ImportFiles& operator=(const ImportFiles&) = delete;
   ~ImportFiles();
 
-  /// Once. For a `dry_run` an export becomes `history` too: older nodes refuse that, but would ignore the
-  /// parameter and import a `backup`. Errors: kNotFound, kInvalidArgument, kTooLarge.
+  /// Call it once. In a dry run, Kadenza's own export is read into `history`, because an older node would
+  /// ignore the dry-run parameter and import a `backup`. Errors: kNotFound, kInvalidArgument, kTooLarge.
   core::Result<void> read(const std::vector<std::string>& paths, bool dry_run);
 
   std::optional<std::string> backup;  ///< Kadenza's export, to be sent as it is, which older nodes take too

@@ -5,9 +5,9 @@
 #include <span>
 #include <string_view>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "interface/i18n.hpp"
-#include "interface/listening/requests.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -21,44 +21,46 @@ void print_import_names(std::span<const boost::json::value> names, std::string_v
 
 void print_import_lists(const boost::json::value& report, Console& console) {
   const auto total = [&report](const std::string& list) {
-    return std::max<std::uint64_t>(number_in(report, list + "_count"), list_in(report, list).size());
+    return std::max<std::uint64_t>(core::json_number(report, list + "_count"),
+                                   core::json_items(report, list).size());
   };
-  if (const auto unmatched = list_in(report, "unmatched"); !unmatched.empty()) {
+  if (const auto unmatched = core::json_items(report, "unmatched"); !unmatched.empty()) {
     console.out << trf("Not in the library: {}. Add them, then run this command again.", total("unmatched"))
                 << '\n';
     print_import_names(unmatched, "  ", console);
   }
-  if (const auto ambiguous = list_in(report, "ambiguous"); !ambiguous.empty()) {
+  if (const auto ambiguous = core::json_items(report, "ambiguous"); !ambiguous.empty()) {
     console.out << trf("Left out because the match is uncertain: {}. Run this command again with --accept "
                        "CODE or --refuse CODE; CODE may be “all”.",
                        total("ambiguous"))
                 << '\n';
     for (const auto& one : ambiguous) {
-      console.out << "  " << printable(text_in(one, "name")) << '\n';
-      const std::span<const boost::json::value> candidates = list_in(one, "candidates"),
-                                                codes = list_in(one, "codes");
+      console.out << "  " << printable(core::json_text(one, "name")) << '\n';
+      const std::span<const boost::json::value> candidates = core::json_items(one, "candidates"),
+                                                codes = core::json_items(one, "codes");
       for (std::size_t i = 0; i < candidates.size(); ++i) {
         const auto code = i < codes.size() && codes[i].is_string() ? printable(codes[i].get_string()) : "?";
         print_import_names(candidates.subspan(i, 1), "    " + code + "  ", console);
       }
     }
   }
-  for (const auto& one : list_in(report, "skipped")) {
-    const core::Message name(text_in(one, "name"), text_in(one, "name_id"), {});
+  for (const auto& one : core::json_items(report, "skipped")) {
+    const core::Message name(core::json_text(one, "name"), core::json_text(one, "name_id"), {});
     console.out << printable(trf("Skipped “{}”: {}", translated(name), translated(core::message_in(one))))
                 << '\n';
   }
 }
 
 void print_import_matches(const boost::json::value& report, Console& console) {
-  if (number_in(report, "tracks") == 0) return;
-  console.out << trf("Found {} of {} songs.", number_in(report, "matched"), number_in(report, "tracks"))
+  if (core::json_number(report, "tracks") == 0) return;
+  console.out << trf("Found {} of {} songs.", core::json_number(report, "matched"),
+                     core::json_number(report, "tracks"))
               << '\n';
 }
 
 void print_import_report(const boost::json::value& report, Console& console) {
   print_import_matches(report, console);
-  const auto count = [&report](std::string_view name) { return number_in(report, name); };
+  const auto count = [&report](std::string_view name) { return core::json_number(report, name); };
   console.out
       << trf("Added playlists: {}. Stars: {}. Ratings: {}. Plays: {}. Bookmarks: {}. Radio stations: {}.",
              count("playlists"), count("stars"), count("ratings"), count("plays"), count("bookmarks"),
@@ -77,9 +79,9 @@ void print_import_report(const boost::json::value& report, Console& console) {
 /// Each user of a database gets all codes, so a code is wrong only if no report knows it.
 void print_unknown_codes(const boost::json::value& report, std::span<const boost::json::value> users,
                          Console& console) {
-  for (const auto& code : list_in(report, "unknown_codes")) {
+  for (const auto& code : core::json_items(report, "unknown_codes")) {
     const auto lacks_it = [&code](const boost::json::value& user) {
-      return std::ranges::count(list_in(user, "unknown_codes"), code) > 0;
+      return std::ranges::count(core::json_items(user, "unknown_codes"), code) > 0;
     };
     if (code.is_string() && std::ranges::all_of(users, lacks_it))
       console.err << trf("No uncertain match has the code {}.", printable(code.get_string())) << '\n';
@@ -89,18 +91,18 @@ void print_unknown_codes(const boost::json::value& report, std::span<const boost
 void print_navidrome_import(const boost::json::value& result, const boost::json::value& library,
                             Console& console) {
   print_import_matches(library, console);
-  console.out << trf("Songs with a date added: {}. Radio stations: {}.", number_in(library, "dates_added"),
-                     number_in(library, "radio_stations"))
+  console.out << trf("Songs with a date added: {}. Radio stations: {}.",
+                     core::json_number(library, "dates_added"), core::json_number(library, "radio_stations"))
               << '\n';
   print_import_lists(library, console);
-  for (const auto& user : list_in(result, "users")) {
+  for (const auto& user : core::json_items(result, "users")) {
     console.out << '\n'
-                << printable(
-                       trf("User {}, into the account {}:", text_in(user, "name"), text_in(user, "user")))
+                << printable(trf("User {}, into the account {}:", core::json_text(user, "name"),
+                                 core::json_text(user, "user")))
                 << '\n';
     print_import_report(user, console);
   }
-  const auto skipped = list_in(result, "skipped_users");
+  const auto skipped = core::json_items(result, "skipped_users");
   if (skipped.empty()) return;
   console.out << '\n'
               << tr("These users were not imported. Invite them or give --map OLD=NEW, then run this command "
@@ -130,7 +132,7 @@ void print_import(const boost::json::value& result, bool dry_run, Console& conso
   } else {
     print_import_report(result, console);
   }
-  print_unknown_codes(library != nullptr ? *library : result, list_in(result, "users"), console);
+  print_unknown_codes(library != nullptr ? *library : result, core::json_items(result, "users"), console);
   if (dry_run) console.out << tr("This was a dry run: nothing was changed.") << '\n';
 }
 

@@ -8,6 +8,8 @@
 #include "interface/console.hpp"
 #include "rules/importing/history.hpp"
 
+/// Prints the JSON report of an import for the command line. A missing member counts as empty or zero, so the
+/// reports of older nodes print too.
 namespace kadenza::interface {
 
 /// Adds what the command itself left out to a result such as print_import() takes.

@@ -13,10 +13,11 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "core/percent_encoding.hpp"
+#include "core/text.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/client.hpp"
-#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -28,7 +29,7 @@ constexpr std::size_t kNavidromeUsersMax = 10'000;
 int deny_passwords(void* /*data*/, int action, const char* /*table*/, const char* column,
                    const char* /*database*/, const char* /*view*/) {
   const bool password =
-      action == SQLITE_READ && column != nullptr && rules::ingest::lower_ascii(column).contains("password");
+      action == SQLITE_READ && column != nullptr && core::lower_ascii(column).contains("password");
   return password ? SQLITE_DENY : SQLITE_OK;
 }
 
@@ -38,7 +39,7 @@ std::string database_uri(const std::filesystem::path& file) {
   std::error_code error;
   const auto real = weakly_canonical(absolute(file, error), error).native();
   const bool has_log = std::filesystem::exists(real + "-wal", error);
-  return fmt::format("file:{}{}", middleware::percent_encoded(real), has_log ? "" : "?immutable=1");
+  return fmt::format("file:{}{}", core::percent_encoded(real), has_log ? "" : "?immutable=1");
 }
 
 template <class Read>
@@ -68,7 +69,7 @@ Number number_in_column(const SQLite::Column& column, std::int64_t largest) {
 }
 
 bool flag_in_column(const SQLite::Column& column) {
-  const auto text = rules::ingest::lower_ascii(column.getString());
+  const auto text = core::lower_ascii(column.getString());
   return text == "1" || text == "true";
 }
 

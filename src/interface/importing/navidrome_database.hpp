@@ -22,7 +22,7 @@ class NavidromeDatabase {
   static core::Result<std::unique_ptr<NavidromeDatabase>> open(const std::filesystem::path& file);
   ~NavidromeDatabase();
 
-  /// By name.
+  /// Sorted by name.
   const std::vector<User>& users() const { return users_; }
   /// What belongs to no user: every song with its date added, and the radio stations.
   core::Result<rules::importing::History> library();

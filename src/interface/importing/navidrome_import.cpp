@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "core/identity.hpp"
+#include "core/json_getters.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
-#include "interface/listening/requests.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -28,14 +28,14 @@ core::Task<core::Result<ImportAccounts>> import_accounts(middleware::Client& cli
   KADENZA_CO_TRY(const boost::json::value session,
                  co_await client.call(boost::beast::http::verb::get, "/api/v1/session"));
   ImportAccounts accounts;
-  accounts.caller = text_in(session, "user");
+  accounts.caller = core::json_text(session, "user");
   accounts.names.push_back(accounts.caller);
-  if (text_in(session, "role") != "admin") co_return accounts;
+  if (core::json_text(session, "role") != "admin") co_return accounts;
   KADENZA_CO_TRY(const boost::json::value users,
                  co_await client.call(boost::beast::http::verb::get, "/api/v1/users"));
-  for (const auto& user : list_in(users, "items")) {
+  for (const auto& user : core::json_items(users, "items")) {
     const auto* disabled = user.is_object() ? user.get_object().if_contains("disabled") : nullptr;
-    if (disabled == nullptr || *disabled != true) accounts.names.push_back(text_in(user, "user"));
+    if (disabled == nullptr || *disabled != true) accounts.names.push_back(core::json_text(user, "user"));
   }
   co_return accounts;
 }

@@ -12,9 +12,10 @@
 #include <openssl/evp.h>
 
 #include "core/check.hpp"
+#include "core/json_getters.hpp"
+#include "core/percent_encoding.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
-#include "interface/listening/requests.hpp"
 #include "middleware/client.hpp"
 #include "net/fetch.hpp"
 #include "rules/importing/reader.hpp"
@@ -75,7 +76,7 @@ class SubsonicFetch {
     return config;
   }
 
-  static std::string id_parameter(const std::string& id) { return "&id=" + middleware::percent_encoded(id); }
+  static std::string id_parameter(const std::string& id) { return "&id=" + core::percent_encoded(id); }
 
   /// Success if the server refuses the method.
   static core::Result<void> if_supported(core::Result<void> result) {
@@ -85,14 +86,13 @@ class SubsonicFetch {
 
   /// As a form, so that no credentials end up in access logs. kForbidden for any refusal.
   core::Task<core::Result<boost::json::object>> call(std::string method, std::string parameters) {
-    const net::Call request{
-        .method = boost::beast::http::verb::post,
-        .target = "/rest/" + method + ".view",
-        .content_type = "application/x-www-form-urlencoded",
-        .body = fmt::format("u={}&{}&v=1.8.0&c=Kadenza&f=json{}", middleware::percent_encoded(login_.user),
-                            credentials_, parameters),
-        .repeatable = true,
-        .reply_bytes_max = rules::importing::kImportBytesMax};
+    const net::Call request{.method = boost::beast::http::verb::post,
+                            .target = "/rest/" + method + ".view",
+                            .content_type = "application/x-www-form-urlencoded",
+                            .body = fmt::format("u={}&{}&v=1.8.0&c=Kadenza&f=json{}",
+                                                core::percent_encoded(login_.user), credentials_, parameters),
+                            .repeatable = true,
+                            .reply_bytes_max = rules::importing::kImportBytesMax};
     KADENZA_CO_TRY(auto response, co_await net::fetch(http_, endpoint_, request));
     KADENZA_CO_TRY(const auto text, std::move(response.body));
     boost::system::error_code malformed;
@@ -107,9 +107,10 @@ class SubsonicFetch {
     }
     const auto* error = content->get_object().if_contains("error");
     if (error == nullptr) co_return std::move(content->get_object());
-    last_code_ = number_in(*error, "code");
-    co_return core::fail(core::Errc::kForbidden, trf("{} refused {}: {}", endpoint_.url(), method,
-                                                     printable(text_in(*error, "message").substr(0, 500))));
+    last_code_ = core::json_number(*error, "code");
+    co_return core::fail(core::Errc::kForbidden,
+                         trf("{} refused {}: {}", endpoint_.url(), method,
+                             printable(core::json_text(*error, "message").substr(0, 500))));
   }
 
   /// The password itself is sent only to a server that takes no tokens.

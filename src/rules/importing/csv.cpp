@@ -10,6 +10,7 @@
 #include <csv.h>
 #include <fmt/format.h>
 
+#include "core/text.hpp"
 #include "rules/importing/names.hpp"
 #include "rules/ingest/encoding.hpp"
 #include "rules/ingest/text.hpp"
@@ -226,7 +227,7 @@ class SongTable {
  public:
   SongTable(const Input& file, UniqueEntries& entries, std::string encoding, bool has_uris)
       : file_(file), entries_(entries), encoding_(std::move(encoding)), has_uris_(has_uris) {
-    name_ = ingest::lower_ascii(file.name()).ends_with(".csv") ? ingest::stem_of(file.name()) : file.name();
+    name_ = core::lower_ascii(file.name()).ends_with(".csv") ? ingest::stem_of(file.name()) : file.name();
     std::ranges::replace(name_, '_', ' ');
     const auto key = key_of(name_);
     liked_ = key == "liked" || key == "likedsongs" || key.starts_with("lovedtracks");
@@ -278,9 +279,9 @@ class SongTable {
     header_ = row;
     if (scrobbles_ && (*columns_)[kPlayedAt] == kColumnsMax) (*columns_)[kPlayedAt] = (*columns_)[kDate];
     needs_uri_ = has_uris_ && std::ranges::any_of(row, [](const auto& cell) {
-                   return ingest::lower_ascii(cell) == "track uri";
+                   return core::lower_ascii(cell) == "track uri";
                  });
-    lists_artists_ = ingest::lower_ascii(row[(*columns_)[kArtists]]).starts_with("artist name");
+    lists_artists_ = core::lower_ascii(row[(*columns_)[kArtists]]).starts_with("artist name");
     return true;
   }
 
@@ -296,7 +297,7 @@ class SongTable {
     entry.title = cells[kTitle];
     entry.artist = cells[kArtists];
     // TuneMyMusic puts a whole library into one table.
-    const auto type = cells[kPlaylist].empty() ? std::string() : ingest::lower_ascii(cells[kType]);
+    const auto type = cells[kPlaylist].empty() ? std::string() : core::lower_ascii(cells[kType]);
     entry.starred = type == "favorite" || type == "album" || type == "artist";
     if (type == "album") {
       entry.kind = core::ItemKind::kAlbum;

@@ -6,6 +6,8 @@
 #include "rules/importing/input.hpp"
 #include "rules/importing/unique_entries.hpp"
 
+/// Reads playlists, liked songs and play histories from CSV files. The columns are detected from the first
+/// row. The functions keep no state.
 namespace kadenza::rules::importing {
 
 /// Whether a text that begins so is a table of songs: Exportify's, a Last.fm history without headers, or any

@@ -9,6 +9,7 @@
 #include <unicode/unistr.h>
 
 #include "core/json_input.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::importing {
@@ -43,7 +44,7 @@ void History::take_text(std::string& text, std::size_t bytes_max) {
     text.clear();
     wide.toUTF8String(text);
   }
-  shorten(text, bytes_max);
+  core::truncate_utf8(text, bytes_max);
   text.shrink_to_fit();
   text_bytes_ += text.size();
 }
@@ -140,12 +141,6 @@ std::uint64_t parse_count(std::string_view text, std::uint64_t largest) {
   std::uint64_t value = 0;
   std::from_chars(text.data(), text.data() + text.size(), value);
   return value <= largest ? value : 0;
-}
-
-void shorten(std::string& utf8, std::size_t bytes_max) {
-  if (utf8.size() <= bytes_max) return;
-  while (bytes_max > 0 && (static_cast<unsigned char>(utf8[bytes_max]) & 0xC0U) == 0x80) --bytes_max;
-  utf8.resize(bytes_max);
 }
 
 }  // namespace kadenza::rules::importing

@@ -137,7 +137,5 @@ core::WallTime date_added_on_server(core::WallTime created, core::WallTime first
 std::optional<core::WallTime> parse_time(std::string_view text);
 /// The leading digits; 0 if there are none or their value is over `largest`.
 std::uint64_t parse_count(std::string_view text, std::uint64_t largest);
-/// Cut at a character boundary.
-void shorten(std::string& utf8, std::size_t bytes_max);
 
 }  // namespace kadenza::rules::importing

@@ -12,6 +12,8 @@
 
 struct archive;
 
+/// Presents a plain file, a gzip file or the members of a ZIP archive to the readers as streams of bytes. It
+/// limits the unpacked size and the number of members, because users supply the archives. All calls block.
 namespace kadenza::rules::importing {
 
 inline constexpr std::uint64_t kUnpackedBytesMax = 512U << 20U;  ///< of the files that are read, together

@@ -11,6 +11,7 @@
 #include <expat.h>
 
 #include "core/identity.hpp"
+#include "core/percent_encoding.hpp"
 #include "rules/ingest/m3u.hpp"
 
 namespace kadenza::rules::importing {
@@ -70,7 +71,7 @@ struct PlistRecord {
   void set_location(std::string_view url) {
     for (const std::string_view scheme : {"file://localhost", "file://"}) {
       if (!url.starts_with(scheme)) continue;
-      song.path = ingest::percent_decoded(url.substr(scheme.size()));
+      song.path = core::percent_decoded(url.substr(scheme.size()));
       return;
     }
   }

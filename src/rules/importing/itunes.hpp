@@ -6,8 +6,9 @@
 
 namespace kadenza::rules::importing {
 
-/// Adds the Library.xml of iTunes or Apple Music. False for a property list that is no library. It is
-/// streamed, because a tree of 100,000 tracks would take 400 MB.
+/// Adds the tracks and playlists in the Library.xml of iTunes or Apple Music to `history`. Returns false if
+/// the property list is not a library. The XML is streamed, because a tree of 100,000 tracks would take 400
+/// MB. It blocks, and fails with kInvalidArgument or kTooLarge.
 core::Result<bool> read_itunes(Input& file, History& history);
 
 }  // namespace kadenza::rules::importing

@@ -10,8 +10,9 @@
 
 namespace kadenza::rules::importing {
 
-/// What a user's imports have offered so far. An item that is listed here and that the user lacks was removed
-/// on purpose. Threading, deadlines and errors are those of Listeners.
+/// A persistent record of the items that a user's imports have already brought in. If the user lacks a listed
+/// item, they removed it, and the next import leaves it out. Threading, deadlines and errors are as for
+/// core::Listeners.
 class Journal {
  public:
   using Key = std::uint64_t;  ///< a hash: docs/reference/formats/personal-data.md

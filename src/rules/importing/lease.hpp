@@ -9,8 +9,9 @@
 
 namespace kadenza::rules::importing {
 
-/// Makes the imports of one user take turns, on whichever nodes they run: two at once would each create the
-/// playlists that the user lacks. One strand; the references outlive it. Errors are those of Journal.
+/// A cluster-wide lease that serialises the imports of one user. Two concurrent imports would both create
+/// each missing playlist. Use it from one strand; the references must outlive it. Journal's errors are passed
+/// on.
 class Lease {
  public:
   Lease(Journal& journal, core::Principal who, const core::Clock& clock, core::Timers& timers)

@@ -77,12 +77,13 @@ struct LibraryIndex::Fit {
   bool other_length = false;   ///< by kCloseDurationMs, also judging by the streams
   bool other_version = false;  ///< only one of them is called live, a demo or the like
 
-  /// An equal duration may be chance.
+  /// Whether the names suggest another recording, even if the durations happen to be equal.
   bool is_unsure(const Track& track) const {
     if (size) return false;
     return other_version || (other_album && is_generic_title(words_of(importing::plain_title(track.title))));
   }
-  /// Tags are exact enough for a stricter rule than a path and a label.
+  /// Like is_unsure(), but also compares lengths. For tagged tracks, whose album is known rather than
+  /// guessed.
   bool contradicts(const Track& track) const {
     return is_unsure(track) || (other_length && !plain_album && !size);
   }

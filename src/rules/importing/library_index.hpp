@@ -32,9 +32,9 @@ struct Guess {
   bool bare = false;             ///< no folder could be an artist or album
 };
 
-/// Hashes of what identifies the songs, albums and artists of a library: about 300 bytes a song. The rules
-/// are in docs/guides/importing.md. Add songs, seal(), add paths, albums and artists, seal() again, then
-/// find(). No I/O; one owner.
+/// An in-memory index that matches imported tracks to a library by the rules in docs/guides/importing.md. It
+/// keeps hashes instead of names, about 300 bytes a song. Add the songs and seal(); add paths, albums and
+/// artists and seal() again; then call find(). It does no I/O and is not thread-safe.
 class LibraryIndex {
  public:
   void add(const core::Song& song);

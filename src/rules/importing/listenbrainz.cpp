@@ -5,16 +5,11 @@
 #include <cstdint>
 #include <utility>
 
+#include "core/json_getters.hpp"
 #include "core/json_input.hpp"
 
 namespace kadenza::rules::importing {
 namespace {
-
-const boost::json::object& object_in(const boost::json::object& parent, std::string_view name) {
-  static const boost::json::object none;
-  const auto* value = core::JsonInput::member(parent, name);
-  return value != nullptr && value->is_object() ? value->get_object() : none;
-}
 
 std::string uuid_in(const boost::json::object& object, std::string_view name) {
   constexpr std::size_t kUuidLength = 36;
@@ -45,8 +40,8 @@ core::Result<bool> ListenBrainzReader::read(const boost::json::value& record) {
   if (is_loved)
     loved_.push_back({uuid_in(*object, "recording_mbid"), uuid_in(*object, "recording_msid"),
                       unix_time_in(*object, "created")});
-  const auto& metadata = object_in(*object, "track_metadata");
-  const auto& info = object_in(metadata, "additional_info");
+  const auto& metadata = core::json_object(core::json_member(*object, "track_metadata"));
+  const auto& info = core::json_object(core::json_member(metadata, "additional_info"));
   const auto time = unix_time_in(*object, "listened_at");
   Entry song;
   song.title = input.text(metadata, "track_name").value_or("");
@@ -58,7 +53,8 @@ core::Result<bool> ListenBrainzReader::read(const boost::json::value& record) {
   // Not the id in mbid_mapping, which is ListenBrainz's guess from the names.
   song.musicbrainz_recording = uuid_in(info, "recording_mbid");
   KADENZA_TRY(const auto index, entries_.add(std::move(song)));
-  for (const auto* holder : {object, &info, &object_in(metadata, "mbid_mapping")}) {
+  for (const auto* holder :
+       {object, &info, &core::json_object(core::json_member(metadata, "mbid_mapping"))}) {
     for (const std::string_view name : {"recording_mbid", "recording_msid"}) {
       if (auto id = uuid_in(*holder, name); !id.empty()) by_id_.try_emplace(std::move(id), index);
     }

@@ -13,8 +13,8 @@
 
 namespace kadenza::rules::importing {
 
-/// Adds the listens and loved recordings of ListenBrainz's export. `entries` outlives it; errors are those of
-/// History.
+/// Reads the listens and loved recordings of ListenBrainz's export into `entries`, which must outlive it.
+/// Call read() for each record, then finish(). It is not thread-safe, and passes on History's errors.
 class ListenBrainzReader {
  public:
   explicit ListenBrainzReader(UniqueEntries& entries) : entries_(entries) {}

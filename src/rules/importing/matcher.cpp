@@ -10,6 +10,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "core/identity.hpp"
+#include "core/percent_encoding.hpp"
 #include "rules/importing/song_clues.hpp"
 #include "rules/ingest/encoding.hpp"
 
@@ -27,7 +28,7 @@ core::Task<void> yield() {
 }
 
 SongClues clues_of(M3uEntry entry) {
-  auto location = ingest::percent_decoded(entry.location);
+  auto location = core::percent_decoded(entry.location);
   if (ingest::is_utf8(location)) entry.location = std::move(location);
   return SongClues(entry);
 }
@@ -46,7 +47,7 @@ Found find_among(const std::vector<core::Song>& candidates, const SongClues& clu
   return index.find(guesses);
 }
 
-/// Its id in a library that got it under its corrected names.
+/// The id that the entry's current names give, which differs from its own id if its tags were edited.
 core::Digest id_by_name(const Entry& entry) {
   if (entry.kind == core::ItemKind::kAlbum) return {core::album_id(entry.artist, entry.title).bytes};
   if (entry.kind == core::ItemKind::kArtist) return {core::artist_id(entry.artist).bytes};

@@ -14,8 +14,9 @@
 
 namespace kadenza::rules::importing {
 
-/// Finds the songs that other programs name. A wrong match is worse than none. Errors are those of the
-/// library, which outlives it. One strand; it yields that to other work between steps.
+/// Finds the library's songs, albums and artists for the entries of an import. It prefers no match to a wrong
+/// one. The library must outlive it, and its errors are passed on. Use it from one strand; it yields between
+/// batches so that other requests can run.
 class Matcher {
  public:
   using SongFiles = std::vector<std::pair<std::string, core::SongId>>;
@@ -48,7 +49,7 @@ class Matcher {
     std::chrono::milliseconds duration{0};
   };
 
-  /// Positional.
+  /// Returns one result for each item, in the same order.
   core::Task<core::Result<std::vector<std::optional<Item>>>> look_up(std::span<const core::ItemRef> items);
   /// For the entries that have an id and no match yet. `by_name`: by the id that their names give.
   core::Task<core::Result<void>> find_ids(const History& history, bool by_name, std::vector<Found>& found);

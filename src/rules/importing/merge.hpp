@@ -13,6 +13,8 @@
 #include "rules/importing/journal.hpp"
 #include "rules/importing/matcher.hpp"
 
+/// The last stage of an import: matches a History against the library, writes it to a user's personal data,
+/// and reports what was added or left out. The merge_*.hpp headers hold its steps.
 namespace kadenza::rules::importing {
 
 inline constexpr std::size_t kListedMax = 50'000;  ///< items in each list of a report

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/sha256.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::rules::importing {
 namespace {
@@ -17,7 +18,7 @@ constexpr std::size_t kLabelBytesMax = 200;
 constexpr std::size_t kCodeLength = 10;  ///< 50 bits
 
 std::string short_label(std::string label) {
-  shorten(label, kLabelBytesMax);
+  core::truncate_utf8(label, kLabelBytesMax);
   return label;
 }
 

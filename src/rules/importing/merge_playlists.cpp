@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "core/text.hpp"
 #include "rules/importing/rule_references.hpp"
 #include "rules/ingest/text.hpp"
 #include "rules/smart/nsp.hpp"
@@ -167,7 +168,7 @@ core::Task<core::Result<void>> PlaylistMerger::merge_in_parts(const SavedPlaylis
   for (std::size_t first = 0; first == 0 || first < saved.songs.size(); first += core::kPlaylistSongsMax) {
     auto content = content_of(saved);
     if (first > 0) {
-      shorten(*content.name, core::kNameBytesMax - 8);
+      core::truncate_utf8(*content.name, core::kNameBytesMax - 8);
       *content.name += fmt::format(" ({})", first / core::kPlaylistSongsMax + 1);
     }
     for (std::size_t i = first; i < std::min(saved.songs.size(), first + core::kPlaylistSongsMax); ++i) {

@@ -17,7 +17,7 @@ class PlaylistMerger {
   explicit PlaylistMerger(MergeRun& run) : run_(run), targets_(run) {}
 
   core::Task<core::Result<void>> merge_ordinary();
-  /// Last, when all that rules may refer to is imported. It needs neither the history nor the matches.
+  /// Call it last, because rules may refer to other playlists. It needs neither the history nor the matches.
   core::Task<core::Result<void>> merge_smart();
   /// A playlist that was deleted and imported again has a new id, which the user's rules must follow.
   core::Task<core::Result<void>> follow_recreated();

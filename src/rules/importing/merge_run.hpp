@@ -8,12 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include "core/message_ids.hpp"
 #include "rules/importing/lease.hpp"
 #include "rules/importing/merge.hpp"
 
 namespace kadenza::rules::importing {
 
-/// Of a description such as "star ID". Stored, so descriptions never change.
+/// Hashes a description such as "star ID". The keys are stored, so a description's format must not change.
 Journal::Key journal_key(std::string_view description);
 
 /// What the steps of one merge() share. A step offer()s each item, writes those that are wanted, and
@@ -35,9 +36,9 @@ struct MergeRun {
   std::size_t left_removed = 0;
   Report report = {};
 
-  /// Such a run must read nothing of the user's.
+  /// Whether the run must treat the account as empty, so that its report reveals none of the user's data.
   bool is_blind() const { return on_behalf && dry_run; }
-  /// Before each step that is not idempotent. The lease may expire during the others.
+  /// Renews the lease. Call it before each step that is not idempotent; it may expire during the others.
   core::Task<core::Result<void>> hold_lease();
   core::Deadline deadline() const { return matcher.deadline(); }
   /// For one call that writes so many items.
@@ -50,7 +51,8 @@ struct MergeRun {
 
   /// Whether to add an item of the source. The next settle() decides whether the journal gets it.
   bool offer(std::string_view description, bool user_has_it);
-  /// What only this part fails for is reported, and the import goes on. Otherwise `counter` grows by `count`.
+  /// Records the result of a write. On success `counter` grows by `count`. An error that concerns only this
+  /// item goes into the report, and the import continues; any other is returned.
   template <class T>
   core::Result<void> settle(const core::Result<T>& written, core::Message name, std::size_t& counter,
                             std::size_t count = 1) {
@@ -62,7 +64,8 @@ struct MergeRun {
     }
     const core::Error& error = written.error();
     if (error.code != core::Errc::kInvalidArgument && error.code != core::Errc::kTooLarge &&
-        error.code != core::Errc::kConflict && error.detail.id() != "smart_playlists_need_upgrade")
+        error.code != core::Errc::kConflict &&
+        !error.detail.is(core::message_ids::kSmartPlaylistsNeedUpgrade))
       return std::unexpected(error);
     report.skipped.push_back({std::move(name), error.detail});
     return {};

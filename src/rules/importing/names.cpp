@@ -11,6 +11,7 @@
 #include <unicode/uchar.h>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::importing {
@@ -170,7 +171,7 @@ bool is_live_a_verb(std::string_view text, const Words& words, std::size_t at) {
   const std::string next = at + 1 < words.size() ? words[at + 1] : "";
   if (next == "at" || next == "in" || next == "from") return false;
   // Punctuation sets the label apart: "For You (Live)", "Live: My Way".
-  const auto lower = ingest::lower_ascii(text);
+  const auto lower = core::lower_ascii(text);
   if (at > 0 && has_word(kBeforeVerb, words[at - 1]) && !next.empty() &&
       lower.contains(words[at - 1] + " live " + next))
     return true;
@@ -288,7 +289,7 @@ bool is_generic_title(const Words& title) {
 }
 
 std::string_view first_artist(std::string_view artists) {
-  const auto lower = ingest::lower_ascii(artists);
+  const auto lower = core::lower_ascii(artists);
   std::size_t end = artists.size();
   for (const std::string_view separator :
        {";", " feat. ", " feat ", " ft. ", " featuring ", " (feat", " • ", " / "})
@@ -298,7 +299,7 @@ std::string_view first_artist(std::string_view artists) {
 
 std::vector<std::string_view> credited_names(std::string_view artists) {
   constexpr std::size_t kNamesMax = 8;
-  const auto lower = ingest::lower_ascii(artists);
+  const auto lower = core::lower_ascii(artists);
   std::vector<std::string_view> names;
   for (std::size_t begin = 0; begin < artists.size() && names.size() < kNamesMax;) {
     std::size_t end = artists.size(), next = end;
@@ -311,7 +312,7 @@ std::vector<std::string_view> credited_names(std::string_view artists) {
       }
     }
     const auto name = ingest::trim(artists.substr(begin, end - begin));
-    if (!name.empty() && ingest::lower_ascii(name) != "the") names.push_back(name);
+    if (!name.empty() && core::lower_ascii(name) != "the") names.push_back(name);
     begin = next;
   }
   return names;
@@ -319,7 +320,7 @@ std::vector<std::string_view> credited_names(std::string_view artists) {
 
 std::vector<std::string_view> guests_in(std::string_view title) {
   const auto additions = ingest::trim(title).substr(plain_title(title).size());
-  const auto lower = ingest::lower_ascii(additions);
+  const auto lower = core::lower_ascii(additions);
   for (const std::string_view marker :
        {"feat. ", "feat ", "ft. ", "featuring ", "(with ", "[with ", "- with "}) {
     const auto at = lower.find(marker);

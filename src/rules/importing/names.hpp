@@ -6,7 +6,8 @@
 #include <string_view>
 #include <vector>
 
-/// The forms in which names from other programs are compared. Pure.
+/// Normalises and classifies titles, albums and artists, so that names from other programs can be compared
+/// with the library's. The functions are pure, and a returned view points into the argument.
 namespace kadenza::rules::importing {
 
 using Words = std::vector<std::string>;

@@ -8,7 +8,7 @@
 #include <openssl/evp.h>
 
 #include "core/check.hpp"
-#include "rules/ingest/text.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::rules::importing {
 namespace {
@@ -49,7 +49,7 @@ std::string base62_of(IdBytes bytes) {
 
 std::vector<std::string> navidrome_id_forms(std::string_view id) {
   IdBytes bytes{};
-  auto hex = ingest::lower_ascii(id);
+  auto hex = core::lower_ascii(id);
   std::erase(hex, '-');
   if (hex.size() == kHexLength && hex.find_first_not_of(kBase62.substr(0, 16)) == std::string::npos) {
     parse_digits(hex, 16, bytes);

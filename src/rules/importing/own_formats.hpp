@@ -19,7 +19,7 @@ inline constexpr unsigned kBackupVersion = 1;
 inline constexpr std::string_view kLinesFormat = "kadenza-history";
 
 core::Result<void> read_backup(const boost::json::object& file, History& history);
-/// `history` is empty.
+/// Reads what write_lines() wrote. `history` must be empty.
 core::Result<void> read_lines(Input& file, History& history);
 /// Compressed with gzip. Without the queue.
 std::string write_lines(const History& history);

@@ -26,16 +26,16 @@ class PlaylistTargets {
     std::optional<core::PlaylistInfo> from_folder = {};  ///< if it is a folder's playlist, claimed just now
   };
 
-  /// After the run has read its journal.
+  /// `run` must have read its journal.
   explicit PlaylistTargets(MergeRun& run);
 
-  /// All that the user can see.
+  /// Takes all playlists that the user can see.
   void set_playlists(std::vector<core::PlaylistInfo> playlists);
   /// `name` is that of one part of a long playlist.
   Target claim(const SavedPlaylist& saved, const std::string& name);
   void note(const SavedPlaylist& saved, const Target& target, const core::PlaylistId& id);
 
-  /// True for a smart one.
+  /// The user's own playlists, each with whether it is a smart playlist.
   const std::map<core::PlaylistId, bool>& owned() const { return owned_; }
   /// By SavedPlaylist::key.
   const std::map<std::string, core::PlaylistId>& ids() const { return playlist_ids_; }

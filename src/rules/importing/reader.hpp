@@ -67,7 +67,7 @@ class Reader {
   bool found_ = false, has_own_file_ = false;
 };
 
-/// All of the above for the body of a request. `name` is the file's, and may be empty.
+/// Reads an uploaded file or archive with a new Reader. `name` is the file's, and may be empty.
 core::Result<History> read_history(std::string_view bytes, const std::string& name);
 
 }  // namespace kadenza::rules::importing

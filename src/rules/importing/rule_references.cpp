@@ -6,7 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "rules/ingest/text.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::rules::importing {
 
@@ -23,13 +23,13 @@ std::string replace_playlist_ids(const std::string& rules,
     }
     if (!value.is_object()) continue;
     for (auto& member : value.get_object()) {
-      const auto name = ingest::lower_ascii(member.key());
+      const auto name = core::lower_ascii(member.key());
       if ((name != "inplaylist" && name != "notinplaylist") || !member.value().is_object()) {
         open.push_back(&member.value());
         continue;
       }
       for (auto& reference : member.value().get_object()) {
-        if (ingest::lower_ascii(reference.key()) == "id" && reference.value().is_string())
+        if (core::lower_ascii(reference.key()) == "id" && reference.value().is_string())
           reference.value() = replace(std::string(reference.value().get_string()));
       }
     }

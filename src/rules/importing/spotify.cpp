@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/json_input.hpp"
+#include "core/percent_encoding.hpp"
 #include "rules/ingest/m3u.hpp"
 
 namespace kadenza::rules::importing {
@@ -39,7 +40,7 @@ Entry local_song(std::string uri) {
   std::string_view rest = uri;
   for (auto& part : parts) {
     const auto colon = std::min(rest.find(':'), rest.size());
-    part = ingest::percent_decoded(rest.substr(0, colon));
+    part = core::percent_decoded(rest.substr(0, colon));
     rest.remove_prefix(std::min(colon + 1, rest.size()));
   }
   Entry song;

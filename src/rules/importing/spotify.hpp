@@ -12,7 +12,9 @@
 
 namespace kadenza::rules::importing {
 
-/// Adds the files of Spotify's data export. `entries` outlives it; errors are those of History.
+/// Reads the playlists, library and streaming histories of Spotify's data export into `entries`, which must
+/// outlive it. Call read_json() for each file, then finish(). It is not thread-safe, and passes on History's
+/// errors.
 class SpotifyReader {
  public:
   explicit SpotifyReader(UniqueEntries& entries) : entries_(entries), history_(entries.history()) {}
@@ -20,7 +22,7 @@ class SpotifyReader {
   /// Whether a JSON file that begins so has playlists, a library or a streaming history.
   static bool is_json_head(std::string_view head);
 
-  /// False if it has none of them after all.
+  /// Returns false if the file has no playlists, library or streams.
   core::Result<bool> read_json(const boost::json::value& file);
   /// After the last file: gives the songs the lengths of their streams.
   void finish();

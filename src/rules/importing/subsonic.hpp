@@ -27,10 +27,10 @@ class SubsonicReader {
   /// After the last response. Subsonic and Airsonic count the plays of all users together, so their counts
   /// are left out unless `server_play_counts` is set.
   void finish(bool server_play_counts);
-  /// Of the different items so far.
+  /// The number of distinct items read so far.
   std::size_t count(core::ItemKind kind) { return counts_[kind]; }
   std::vector<std::string> album_ids() const;
-  /// Of the response to getPlaylists, without those of other users.
+  /// The ids of the user's own playlists in a response to getPlaylists.
   static std::vector<std::string> playlist_ids(const boost::json::object& response, std::string_view user);
 
  private:

@@ -15,7 +15,7 @@ class UniqueEntries {
   explicit UniqueEntries(History& history) : history_(history) {}
 
   core::Result<EntryIndex> add(Entry entry);
-  /// Of add(), including repeats.
+  /// How often add() was called, including for duplicates.
   std::size_t calls() const { return calls_; }
   History& history() { return history_; }
 

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "core/sha256.hpp"
 #include "services/accounts/password.hpp"
 #include "services/scrobbling/json.hpp"
@@ -41,8 +42,8 @@ core::Result<ServiceConfig> Connections::config(Service service) const {
   KADENZA_TRY(const auto api, book_.secret(kForAll, secret_name(service, "api")));
   const auto pair = parse_json(api.value_or(""));
   return ServiceConfig{url.value_or("https://ws.audioscrobbler.com/2.0"),
-                       approval_url.value_or("https://www.last.fm/api/auth"), text_of(pair, "key"),
-                       text_of(pair, "secret")};
+                       approval_url.value_or("https://www.last.fm/api/auth"), core::json_text(pair, "key"),
+                       core::json_text(pair, "secret")};
 }
 
 core::Result<void> Connections::configure(Service service, const core::ScrobbleSettingsChange& change) {
@@ -62,12 +63,12 @@ core::Result<std::optional<Connection>> Connections::find(Service service, std::
   KADENZA_TRY(const auto text, book_.secret(account, secret_name(service, "connection")));
   if (!text) return std::nullopt;
   const auto stored = parse_json(*text);
-  Connection found{.id = text_of(stored, "id"),
-                   .grant_id = text_of(stored, "grant"),
-                   .remote_user = text_of(stored, "user")};
+  Connection found{.id = core::json_text(stored, "id"),
+                   .grant_id = core::json_text(stored, "grant"),
+                   .remote_user = core::json_text(stored, "user")};
   KADENZA_TRY(found.config, config(service));
   const auto rejected = book_.secret(account, secret_name(service, "rejected")).value_or(std::nullopt);
-  if (text_of(stored, "audience") != audience_of(found.config)) {
+  if (core::json_text(stored, "audience") != audience_of(found.config)) {
     found.problem = core::message("scrobble_service_changed",
                                   "An admin changed the URL or API key of {}. Connect again to resume.",
                                   core::display_name(service));
@@ -83,7 +84,7 @@ core::Result<std::optional<Connection>> Connections::find(Service service, std::
           core::display_name(service), reason->substr(found.grant_id.size()));
     }
   } else {
-    found.token = text_of(stored, "token");
+    found.token = core::json_text(stored, "token");
   }
   return found;
 }

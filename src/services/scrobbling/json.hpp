@@ -8,7 +8,10 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
-/// Lenient reading of JSON: what is missing or has another type is null, empty or 0.
+#include "core/json_getters.hpp"
+
+/// Lenient JSON parsing for the services' replies and stored records. Nothing fails: malformed text becomes
+/// null, and a missing number 0.
 namespace kadenza::services::scrobbling {
 
 inline boost::json::value parse_json(std::string_view text) {
@@ -16,20 +19,9 @@ inline boost::json::value parse_json(std::string_view text) {
   return boost::json::parse({text.data(), text.size()}, malformed);
 }
 
-inline const boost::json::value& member_of(const boost::json::value& object, const char* name) {
-  static const boost::json::value missing;
-  const auto* found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
-  return found != nullptr ? *found : missing;
-}
-
-inline std::string text_of(const boost::json::value& object, const char* name) {
-  const auto* text = member_of(object, name).if_string();
-  return text != nullptr ? std::string(*text) : std::string();
-}
-
 /// Last.fm writes some numbers as strings.
 inline std::int64_t number_of(const boost::json::value& object, const char* name) {
-  const auto& value = member_of(object, name);
+  const auto& value = core::json_member(object, name);
   const auto number = value.is_string() ? parse_json(value.get_string()) : value;
   return number.is_int64() ? number.get_int64() : 0;
 }

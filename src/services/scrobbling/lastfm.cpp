@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <array>
-#include <cctype>
 #include <map>
 #include <optional>
 #include <string>
@@ -9,6 +8,8 @@
 #include <fmt/format.h>
 #include <openssl/evp.h>
 
+#include "core/json_getters.hpp"
+#include "core/percent_encoding.hpp"
 #include "services/scrobbling/json.hpp"
 #include "services/scrobbling/protocol.hpp"
 
@@ -31,19 +32,6 @@ enum LastFmError : std::uint8_t {
   kRateLimitExceeded = 29,
 };
 
-std::string form_encoded(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if ((byte < 0x80 && std::isalnum(byte) != 0) || c == '.' || c == '_' || c == '-') {
-      encoded += c;
-    } else {
-      encoded += fmt::format("%{:02X}", byte);
-    }
-  }
-  return encoded;
-}
-
 std::string md5_hex(std::string_view text) {
   std::array<unsigned char, 16> digest{};
   EVP_Digest(text.data(), text.size(), digest.data(), nullptr, EVP_md5(), nullptr);
@@ -59,7 +47,7 @@ HttpCall signed_call(const ServiceConfig& config, const char* method, Form form)
   std::string body;
   for (const auto& [name, value] : form) {
     to_sign.append(name).append(value);
-    body += fmt::format("{}={}&", form_encoded(name), form_encoded(value));
+    body += fmt::format("{}={}&", core::percent_encoded(name), core::percent_encoded(value));
   }
   body += fmt::format("api_sig={}&format=json", md5_hex(to_sign + config.api_secret));
   return {config.url, "/", "", "application/x-www-form-urlencoded", std::move(body)};
@@ -82,7 +70,7 @@ void add_track(Form& form, const Track& track, const std::string& suffix) {
 
 Verdict::Fate fate_of(const boost::json::value& scrobble) {
   constexpr std::int64_t kDailyLimit = 5;
-  const auto code = number_of(member_of(scrobble, "ignoredMessage"), "code");
+  const auto code = number_of(core::json_member(scrobble, "ignoredMessage"), "code");
   if (code == kDailyLimit) return Verdict::Fate::kOverDailyLimit;
   return code == 0 ? Verdict::Fate::kAccepted : Verdict::Fate::kIgnored;
 }
@@ -130,9 +118,10 @@ class LastFm final : public Protocol {
     using enum Verdict::Kind;
     const auto body = parse_json(reply.body);
     const auto error = number_of(body, "error");
-    const auto& scrobbles = member_of(body, "scrobbles");
-    if (reply.status != 200 || !(scrobbles.is_object() || member_of(body, "nowplaying").is_object())) {
-      Verdict failure{.problem = lastfm_problem(reply, error), .reason = text_of(body, "message")};
+    const auto& scrobbles = core::json_member(body, "scrobbles");
+    if (reply.status != 200 ||
+        !(scrobbles.is_object() || core::json_member(body, "nowplaying").is_object())) {
+      Verdict failure{.problem = lastfm_problem(reply, error), .reason = core::json_text(body, "message")};
       if (reply.status == 429) failure.kind = kRateLimited;
       if (error == kRateLimitExceeded) failure.kind = kAccountLimited;
       if (error == kInvalidSession) failure.kind = kUnauthorized;
@@ -141,7 +130,7 @@ class LastFm final : public Protocol {
       return failure;
     }
     Verdict result{.kind = kDelivered};
-    const auto& listed = member_of(scrobbles, "scrobble");
+    const auto& listed = core::json_member(scrobbles, "scrobble");
     if (listed.is_array()) {
       for (const auto& one : listed.get_array()) result.listens.push_back(fate_of(one));
     } else {
@@ -158,9 +147,9 @@ class LastFm final : public Protocol {
 
   core::Result<Grant> grant(const HttpReply& reply, std::string_view) const override {
     const auto body = parse_json(reply.body);
-    const auto& session = member_of(body, "session");
-    if (auto key = text_of(session, "key"); is_credential(key))
-      return Grant{std::move(key), text_of(session, "name")};
+    const auto& session = core::json_member(body, "session");
+    if (auto key = core::json_text(session, "key"); is_credential(key))
+      return Grant{std::move(key), core::json_text(session, "name")};
     const auto error = number_of(body, "error");
     if (error == kTokenNotApproved) {
       return core::fail(core::Errc::kInvalidArgument,
@@ -189,11 +178,11 @@ HttpCall lastfm_approval_call(const ServiceConfig& config) {
 
 core::Result<core::ScrobbleApproval> lastfm_approval(const ServiceConfig& config, const HttpReply& reply) {
   const auto body = parse_json(reply.body);
-  auto token = text_of(body, "token");
+  auto token = core::json_text(body, "token");
   if (!is_credential(token))
     return core::fail(core::Errc::kConflict, lastfm_problem(reply, number_of(body, "error")));
-  auto url = fmt::format("{}/?api_key={}&token={}", config.approval_url, form_encoded(config.api_key),
-                         form_encoded(token));
+  auto url = fmt::format("{}/?api_key={}&token={}", config.approval_url,
+                         core::percent_encoded(config.api_key), core::percent_encoded(token));
   return core::ScrobbleApproval{std::move(url), std::move(token)};
 }
 

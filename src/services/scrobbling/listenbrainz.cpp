@@ -5,6 +5,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "core/json_getters.hpp"
 #include "services/scrobbling/json.hpp"
 #include "services/scrobbling/protocol.hpp"
 
@@ -44,8 +45,9 @@ class ListenBrainz final : public Protocol {
     if (reply.status == 429) return {.kind = kRateLimited, .problem = rate_limited(kService)};
     // A captive portal or a proxy answers with any status, but not in JSON.
     if (const auto body = parse_json(reply.body); body.is_object()) {
-      if (reply.status == 200 && text_of(body, "status") == "ok") return {.kind = kDelivered};
-      Verdict result{.problem = unexpected_reply(kService, reply.status), .reason = text_of(body, "error")};
+      if (reply.status == 200 && core::json_text(body, "status") == "ok") return {.kind = kDelivered};
+      Verdict result{.problem = unexpected_reply(kService, reply.status),
+                     .reason = core::json_text(body, "error")};
       if (reply.status == 400) result.kind = kRefused;
       if (reply.status == 401) result.kind = kUnauthorized;
       if (reply.status == 409) result.kind = kTimeTaken;
@@ -65,9 +67,9 @@ class ListenBrainz final : public Protocol {
 
   core::Result<Grant> grant(const HttpReply& reply, std::string_view token) const override {
     const auto body = parse_json(reply.body);
-    const bool* valid = member_of(body, "valid").if_bool();
+    const bool* valid = core::json_member(body, "valid").if_bool();
     if (reply.status == 200 && valid != nullptr && *valid)
-      return Grant{std::string(token), text_of(body, "user_name")};
+      return Grant{std::string(token), core::json_text(body, "user_name")};
     if (reply.status == 401 || (valid != nullptr && !*valid)) {
       return core::fail(core::Errc::kInvalidArgument,
                         core::message("listenbrainz_token_invalid",

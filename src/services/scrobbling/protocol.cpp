@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <charconv>
 
+#include "core/message_ids.hpp"
+#include "core/text.hpp"
+
 namespace kadenza::services::scrobbling {
 
 std::chrono::seconds requested_pause(const HttpReply& reply) {
@@ -32,7 +35,8 @@ std::string quotable(std::string reason, const ServiceConfig& config, std::strin
   }
   std::ranges::replace_if(
       reason, [](unsigned char c) { return c < ' '; }, ' ');
-  return clipped(reason, kReasonBytesMax);
+  core::truncate_utf8(reason, kReasonBytesMax);
+  return reason;
 }
 
 core::Message unexpected_reply(Service service, unsigned status) {
@@ -50,7 +54,7 @@ core::Message rate_limited(Service service) {
 core::Message unreachable(Service service, const core::Error& cause) {
   // The HTTP client's remedy is an option of the command line, which a node lacks.
   const auto arguments = cause.detail.arguments();
-  if (cause.detail.id() == "server_certificate_untrusted" && arguments.size() == 2) {
+  if (cause.detail.is(core::message_ids::kServerCertificateUntrusted) && arguments.size() == 2) {
     return core::message("scrobble_certificate_untrusted",
                          "The server does not trust the certificate of {}: {}. If a private authority issued "
                          "it, ask an admin to add that to the system's authorities and restart the node.",

@@ -14,6 +14,8 @@
 #include "core/task.hpp"
 #include "services/scrobbling/track.hpp"
 
+/// Separates the wire formats of the scrobbling services from the network. A Protocol builds requests and
+/// classifies replies without any I/O, and a Web carries them. Retries and rate limits are left to Sender.
 namespace kadenza::services::scrobbling {
 
 using Service = core::ScrobbleService;

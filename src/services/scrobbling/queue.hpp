@@ -45,9 +45,10 @@ class Queue {
   Queue(std::filesystem::path file, QueueLimits limits);
   ~Queue();
 
-  /// Counts what an earlier process left.
+  /// Counts the plays that are still queued from before a restart.
   core::Result<void> load();
-  /// Beyond the limits, drops the oldest plays of this or the longest queue, and returns how many of whom.
+  /// Appends plays. Over a limit, it drops the oldest plays of this queue or the longest one, and returns the
+  /// number dropped from each.
   core::Result<Counts> push(const Key& key, const std::string& connection, std::span<const Listen> listens);
   /// Oldest first.
   core::Result<std::vector<Entry>> front(const Key& key, std::size_t limit);
@@ -55,7 +56,7 @@ class Queue {
   /// For an account that has got a new key.
   core::Result<void> move(const Key& key, const std::string& account);
 
-  /// Without empty queues.
+  /// The length of each queue that is not empty.
   Counts waiting() const;
 
  private:

@@ -10,6 +10,7 @@
 
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::services::scrobbling {
 namespace {
@@ -56,9 +57,7 @@ core::Result<void> normalise_url(const Web& web, std::optional<std::string>& url
 
 /// A copied token often comes with a space or a line ending.
 void trim_credential(std::string& text) {
-  constexpr std::string_view kBlanks = " \t\r\n";
-  text.erase(0, text.find_first_not_of(kBlanks));
-  text.erase(text.find_last_not_of(kBlanks) + 1);
+  text = std::string(core::trimmed(text, core::kWhitespace));
 }
 
 core::Result<void> check_api_pair(const core::ScrobbleSettingsChange& change) {

@@ -75,7 +75,7 @@ class Scrobbler final : public core::Scrobbling {
   static constexpr std::size_t kRememberedPlays = 20'000;
 
   std::vector<Target> targets_of(const std::string& account) const;
-  /// Those that the user's history lacks.
+  /// Returns the plays that the user's history does not have yet.
   core::Task<std::vector<Heard>> new_plays(core::Principal who, std::vector<core::Play> plays,
                                            core::Deadline deadline);
   /// False if this node has just seen the same play.

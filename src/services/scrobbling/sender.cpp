@@ -6,18 +6,20 @@
 #include <chrono>
 #include <utility>
 
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "core/message_ids.hpp"
 
 namespace kadenza::services::scrobbling {
 namespace {
 
 constexpr std::chrono::seconds kIdlePoll{1};
 constexpr std::chrono::milliseconds kRequestSpacing{250};
-constexpr std::chrono::seconds kFirstRetry{5};
-constexpr std::chrono::seconds kLongestRetry{240};
 constexpr std::chrono::seconds kUnstatedPause{60};  ///< for a rate limit that names no time
 constexpr std::chrono::hours kDailyLimitRetry{1};
+constexpr core::Backoff kFailureBackoff{std::chrono::seconds(5), std::chrono::minutes(4)};
+constexpr core::Backoff kAccountLimitBackoff{kUnstatedPause, kDailyLimitRetry};
 constexpr std::chrono::seconds kAnnouncementLifetime{30};
 constexpr std::chrono::seconds kDiskRetry{60};
 constexpr std::chrono::hours kSetAsideRetry{1};
@@ -169,7 +171,7 @@ core::Task<Verdict> Sender::request(std::string account, Connection connection, 
     verdict = protocol_of(service_).verdict(*reply);
     verdict.reason = quotable(std::move(verdict.reason), connection.config, connection.token);
     // Kadenza's own message names the remedy.
-    if (!verdict.reason.empty() && verdict.problem.id() != "lastfm_api_key_rejected")
+    if (!verdict.reason.empty() && !verdict.problem.is(core::message_ids::kLastfmApiKeyRejected))
       verdict.problem = core::message("scrobble_service_says", "{} answered: “{}”",
                                       core::display_name(service_), verdict.reason);
   } else {
@@ -235,10 +237,7 @@ void Sender::settle(const std::string& account, const Connection& connection,
   if (suspect || limited || verdict.kind == Verdict::Kind::kFailed) {
     if (failures == 0) core::log::warn("plays of {} are waiting: {}", account, verdict.problem);
     user.backoff.failures = failures + 1;
-    const int factor = 1 << std::min(failures, 8U);
-    user.backoff.until =
-        now + (limited ? std::min<std::chrono::seconds>(kUnstatedPause * factor, kDailyLimitRetry)
-                       : std::min(kFirstRetry * factor, kLongestRetry));
+    user.backoff.until = now + (limited ? kAccountLimitBackoff : kFailureBackoff).doubled(failures);
     user.backoff.problem = verdict.problem;
   } else if (verdict.kind == Verdict::Kind::kRefused && sent.size() > 1) {
     user.send_singly = sent.size();

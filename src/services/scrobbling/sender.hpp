@@ -27,10 +27,10 @@ namespace kadenza::services::scrobbling {
 /// lost reply can send it twice, and nothing loses it. The node's rate limit pauses the whole service; any
 /// other failure delays only that user, so that one account cannot block the others.
 ///
-/// Nor can one play block the others. After an error that a play may have caused, the batch goes singly. A
-/// play whose second is taken moves to a later one; the same steps after a restart end at the copy that the
-/// service has. A play that keeps failing is set aside: it stays in the queue, and is tried hourly when no
-/// other waits.
+/// A bad play does not block the queue either. After an error that one play may have caused, the batch is
+/// sent one play at a time. If the service has another play at the same second, the timestamp is shifted. The
+/// shifts are deterministic, so a retry after a restart is recognised as a duplicate. A play that keeps
+/// failing stays in the queue, and is retried hourly when no other is waiting.
 class Sender {
  public:
   /// The references outlive it.
@@ -69,7 +69,7 @@ class Sender {
     core::Instant until{};
     core::Message failure = {};
   };
-  /// Of the play that was last sent singly.
+  /// Retry state of the last play that was sent in a request of its own.
   struct Attempts {
     std::int64_t id = 0;
     unsigned failures = 0;

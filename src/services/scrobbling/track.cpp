@@ -8,12 +8,19 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "core/path_tags.hpp"
-#include "rules/ingest/text.hpp"
+#include "core/text.hpp"
 #include "services/scrobbling/json.hpp"
 
 namespace kadenza::services::scrobbling {
 namespace {
+
+/// ListenBrainz takes 10,240 bytes for a whole listen.
+std::string clipped(const std::string& tag) {
+  constexpr std::size_t kTagBytesMax = 1000;
+  return std::string(core::utf8_prefix(tag, kTagBytesMax));
+}
 
 /// ListenBrainz refuses a whole listen for one malformed id.
 std::string uuid_or_empty(const std::string& text) {
@@ -38,20 +45,12 @@ std::vector<std::string> uuids_in(const std::string& text) {
 }
 
 std::string known_artist(const std::string& name) {
-  const auto lower = rules::ingest::lower_ascii(name),
-             unknown = rules::ingest::lower_ascii(core::kUnknownArtist);
+  const auto lower = core::lower_ascii(name), unknown = core::lower_ascii(core::kUnknownArtist);
   return lower == unknown || lower == '[' + unknown + ']' || lower == "[unknown]" ? std::string()
                                                                                   : clipped(name);
 }
 
 }  // namespace
-
-std::string clipped(const std::string& text, std::size_t bytes_max) {
-  if (text.size() <= bytes_max) return text;
-  std::size_t end = bytes_max;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
-  return text.substr(0, end);
-}
 
 Track Track::of(const core::Song& song) {
   const core::Tags& tags = song.tags;
@@ -84,14 +83,14 @@ std::string Track::encode() const {
 std::optional<Track> Track::decode(std::string_view text) {
   const auto stored = parse_json(text);
   if (!stored.is_object()) return std::nullopt;
-  return Track{.artist = text_of(stored, "artist"),
-               .title = text_of(stored, "title"),
-               .album = text_of(stored, "album"),
-               .album_artist = text_of(stored, "album_artist"),
-               .isrc = text_of(stored, "isrc"),
-               .recording_mbid = text_of(stored, "recording_mbid"),
-               .release_mbid = text_of(stored, "release_mbid"),
-               .artist_mbids = uuids_in(text_of(stored, "artist_mbid")),
+  return Track{.artist = core::json_text(stored, "artist"),
+               .title = core::json_text(stored, "title"),
+               .album = core::json_text(stored, "album"),
+               .album_artist = core::json_text(stored, "album_artist"),
+               .isrc = core::json_text(stored, "isrc"),
+               .recording_mbid = core::json_text(stored, "recording_mbid"),
+               .release_mbid = core::json_text(stored, "release_mbid"),
+               .artist_mbids = uuids_in(core::json_text(stored, "artist_mbid")),
                .number = static_cast<std::uint16_t>(number_of(stored, "number")),
                .duration = std::chrono::milliseconds(number_of(stored, "duration_ms"))};
 }

@@ -12,9 +12,6 @@
 
 namespace kadenza::services::scrobbling {
 
-/// Cut between characters. The default suits a tag: ListenBrainz takes 10,240 bytes for a whole listen.
-std::string clipped(const std::string& text, std::size_t bytes_max = 1000);
-
 /// What the services are told about a song. Queued plays hold a copy, so they outlast the song's removal.
 struct Track {
   std::string artist = {}, title = {}, album = {}, album_artist = {}, isrc = {};

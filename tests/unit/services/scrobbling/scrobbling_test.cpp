@@ -18,6 +18,7 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
+#include "core/json_getters.hpp"
 #include "core/spawn.hpp"
 #include "services/accounts/file_book.hpp"
 #include "services/listeners/local_store.hpp"
@@ -61,11 +62,11 @@ struct FakeWeb final : Web {
     if (call.body.contains("invalid")) return HttpReply{400, "{}"};
     if (!poison.empty() && call.body.contains(poison)) return HttpReply{500, R"({"error":"Database error"})"};
     const auto body = parse_json(call.body);
-    for (const auto& listen : member_of(body, "payload").as_array()) {
+    for (const auto& listen : core::json_member(body, "payload").as_array()) {
       if (one_per_second && !taken.insert(number_of(listen, "listened_at")).second)
         return HttpReply{409, "{}"};
-      (text_of(body, "listen_type") == "playing_now" ? playing : listens)
-          .push_back(text_of(member_of(listen, "track_metadata"), "track_name"));
+      (core::json_text(body, "listen_type") == "playing_now" ? playing : listens)
+          .push_back(core::json_text(core::json_member(listen, "track_metadata"), "track_name"));
     }
     return HttpReply{200, R"({"status":"ok"})"};
   }
