@@ -87,19 +87,6 @@ bool adds_to(const UploadDetails& details, const std::string& cover_hash, const 
 
 }  // namespace
 
-std::string percent_encoded(std::string_view text) {
-  std::string encoded;
-  for (const unsigned char c : text) {
-    if (std::isalnum(c) != 0 ||
-        std::string_view("-._~").find(static_cast<char>(c)) != std::string_view::npos) {
-      encoded += static_cast<char>(c);
-    } else {
-      encoded += fmt::format("%{:02X}", c);
-    }
-  }
-  return encoded;
-}
-
 Client::Client(std::vector<Server> servers, HttpClient::Config config)
     : nodes_(std::move(servers), std::move(config)) {}
 

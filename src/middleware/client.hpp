@@ -230,7 +230,4 @@ class Client {
   Failover nodes_;
 };
 
-/// `text` as one segment or value of a URL (RFC 3986 §2.1).
-std::string percent_encoded(std::string_view text);
-
 }  // namespace kadenza::middleware

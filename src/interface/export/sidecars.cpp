@@ -16,7 +16,6 @@
 #include "interface/i18n.hpp"
 #include "interface/song_file.hpp"
 #include "interface/upload/planner.hpp"
-#include "middleware/json_answers.hpp"
 #include "rules/ingest/file_roles.hpp"
 #include "rules/ingest/folder_plan.hpp"
 

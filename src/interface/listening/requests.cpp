@@ -24,10 +24,6 @@ core::Task<core::Result<std::string>> body_of(middleware::Client& client, middle
   co_return co_await response.read_all(kPersonalDataBytesMax);
 }
 
-const boost::json::value* member_in(const boost::json::value& object, std::string_view name) {
-  return object.is_object() ? object.get_object().if_contains(name) : nullptr;
-}
-
 }  // namespace
 
 core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std::string target) {
@@ -58,23 +54,6 @@ core::Result<boost::json::value> parse_response_json(std::string_view text) {
     return core::fail(core::Errc::kUnavailable,
                       tr("The server's response is not valid JSON. Check --server."));
   return value;
-}
-
-std::string text_in(const boost::json::value& object, std::string_view name) {
-  const auto* value = member_in(object, name);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
-std::uint64_t number_in(const boost::json::value& object, std::string_view name) {
-  const auto* value = member_in(object, name);
-  boost::system::error_code other;
-  return value != nullptr ? value->to_number<std::uint64_t>(other) : 0;
-}
-
-std::span<const boost::json::value> list_in(const boost::json::value& object, std::string_view name) {
-  const auto* value = member_in(object, name);
-  if (value == nullptr || !value->is_array()) return {};
-  return {value->get_array().data(), value->get_array().size()};
 }
 
 }  // namespace kadenza::interface

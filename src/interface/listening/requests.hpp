@@ -2,8 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
-#include <span>
 #include <string>
 #include <string_view>
 
@@ -23,10 +21,5 @@ core::Task<core::Result<boost::json::value>> post_body(
     middleware::Client& client, std::string target, middleware::RequestBody& body,
     std::chrono::milliseconds timeout = std::chrono::milliseconds(0));
 core::Result<boost::json::value> parse_response_json(std::string_view text);
-
-/// Empty or 0 if the member is missing or has another type.
-std::string text_in(const boost::json::value& object, std::string_view name);
-std::uint64_t number_in(const boost::json::value& object, std::string_view name);
-std::span<const boost::json::value> list_in(const boost::json::value& object, std::string_view name);
 
 }  // namespace kadenza::interface

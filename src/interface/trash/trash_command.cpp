@@ -26,7 +26,6 @@
 #include "interface/secret_input.hpp"
 #include "interface/trash/trash_files.hpp"
 #include "interface/trash/trash_view.hpp"
-#include "middleware/json_answers.hpp"
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
