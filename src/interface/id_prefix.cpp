@@ -5,17 +5,16 @@
 #include <set>
 
 #include "core/json_getters.hpp"
+#include "core/text.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
-#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 
 core::Result<void> check_id_prefix(std::string_view prefix) {
   const auto valid = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); };
-  if (prefix.size() >= 4 && prefix.size() <= 52 &&
-      std::ranges::all_of(rules::ingest::lower_ascii(prefix), valid))
+  if (prefix.size() >= 4 && prefix.size() <= 52 && std::ranges::all_of(core::lower_ascii(prefix), valid))
     return {};
   return core::fail(
       core::Errc::kInvalidArgument,
@@ -37,7 +36,7 @@ std::size_t unique_prefix_length(const boost::json::array& items, std::string_vi
 
 core::Result<std::string> expand_prefix(const boost::json::array& items, std::string_view key,
                                         std::string_view prefix, const std::string& if_none) {
-  const auto lower = rules::ingest::lower_ascii(prefix);
+  const auto lower = core::lower_ascii(prefix);
   std::string_view found;
   for (const auto& item : items) {
     const auto* member = core::json_member(item, key).if_string();

@@ -6,8 +6,8 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "core/text.hpp"
 #include "interface/i18n.hpp"
-#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -59,7 +59,7 @@ bool confirms(Console& console, std::string_view prompt) {
   std::string line;
   std::getline(std::cin, line);
   // Whole words, because "stop" and "skip" begin like "sí".
-  const auto answer = rules::ingest::lower_ascii(rules::ingest::trim(line));
+  const auto answer = core::lower_ascii(core::trimmed(line, core::kWhitespace));
   return answer == "y" || answer == "yes" || answer == "s" || answer == "si" || answer == "sí";
 }
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "rules/ingest/text.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -22,7 +22,7 @@ bool has_syllables(const SyncedFrame::SynchedTextList& entries) {
   for (const auto& entry : entries) {
     const auto text = entry.text.to8Bit(true);
     marked = marked || text.find_first_of(kLineBreaks) != std::string::npos;
-    if (rules::ingest::trim(text).contains(' ')) ++phrases;
+    if (core::trimmed(text, core::kWhitespace).contains(' ')) ++phrases;
   }
   return marked && 2 * phrases <= entries.size();
 }

@@ -7,13 +7,11 @@
 #include <fmt/format.h>
 #include <taglib/id3v1genres.h>
 
-#include "rules/ingest/text.hpp"
+#include "core/text.hpp"
 #include "services/media/messages.hpp"
 
 namespace kadenza::services::media {
 namespace {
-
-using rules::ingest::trim;
 
 /// Calls `add` for each part of a text that holds several values.
 template <class F>
@@ -29,7 +27,7 @@ void for_each_part(std::string_view text, F add) {
         at = text.find(separator, at + 1);
       if (at < end) end = at, next = at + separator.size();
     }
-    if (const auto part = trim(text.substr(0, end)); !part.empty()) add(part);
+    if (const auto part = core::trimmed(text.substr(0, end), core::kWhitespace); !part.empty()) add(part);
     text = text.substr(next);
   }
 }
@@ -50,7 +48,8 @@ std::string genre_name(std::string_view genre) {
   if (number.starts_with('(')) {
     const auto close = number.find(')');
     if (close == std::string_view::npos) return std::string(genre);
-    if (close + 1 < number.size()) return genre_name(trim(number.substr(close + 1)));
+    if (close + 1 < number.size())
+      return genre_name(core::trimmed(number.substr(close + 1), core::kWhitespace));
     number = number.substr(1, close - 1);
   }
   const bool numeric = !number.empty() && number.size() <= 3 &&
@@ -66,7 +65,7 @@ std::size_t compound_genre_length(std::string_view text) {
   constexpr auto kCompounds =
       std::to_array<std::string_view>({"folk, world, & country", "folk, world & country", "hip-hop/rap",
                                        "hip hop/rap", "r&b/soul", "singer/songwriter", "pop/funk"});
-  const auto start = rules::ingest::lower_ascii(text.substr(0, kCompounds.front().size()));
+  const auto start = core::lower_ascii(text.substr(0, kCompounds.front().size()));
   const auto* found = std::ranges::find_if(kCompounds, [&](auto name) { return start.starts_with(name); });
   return found == kCompounds.end() ? 0 : found->size();
 }
@@ -76,7 +75,7 @@ Texts genre_pieces(std::string_view genre) {
   Texts pieces;
   for (auto rest = genre; !rest.empty() && pieces.size() < kListMax;) {
     const auto end = std::min(rest.find_first_of(",/", compound_genre_length(rest)), rest.size());
-    const auto piece = trim(rest.substr(0, end));
+    const auto piece = core::trimmed(rest.substr(0, end), core::kWhitespace);
     if (piece.size() == 1 || piece.starts_with("& ") || piece.starts_with("and ") ||
         has_open_parenthesis(piece))
       return {std::string(genre)};
@@ -96,7 +95,7 @@ Texts split_at_slashes(std::string_view joined, std::string_view credit) {
       if (!credit.contains(joined.substr(0, longer))) break;
       end = longer;
     }
-    add_distinct(names, trim(joined.substr(0, end)));
+    add_distinct(names, core::trimmed(joined.substr(0, end), core::kWhitespace));
     joined.remove_prefix(std::min(end + 1, joined.size()));
   }
   return names;

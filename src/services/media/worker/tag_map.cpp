@@ -12,13 +12,11 @@
 #include <fmt/format.h>
 
 #include "core/tag_fields.hpp"
-#include "rules/ingest/text.hpp"
+#include "core/text.hpp"
 #include "services/media/worker/tag_lists.hpp"
 
 namespace kadenza::services::media {
 namespace {
-
-using rules::ingest::trim;
 
 std::string utf8(const TagLib::String& text) {
   return text.to8Bit(true);
@@ -26,7 +24,7 @@ std::string utf8(const TagLib::String& text) {
 
 /// The number at the start of a text; 0 when there is none or it is out of range.
 std::uint16_t leading_number(std::string_view text) {
-  text = trim(text);
+  text = core::trimmed(text, core::kWhitespace);
   std::uint16_t value = 0;
   if (std::from_chars(text.data(), text.data() + text.size(), value).ec != std::errc{}) return 0;
   return value;
@@ -81,7 +79,8 @@ class Properties {
     for_each_key(keys, [&](const std::string& key) {
       const auto found = map_.find(key);
       if (found == map_.end() || !distinct.empty()) return;
-      for (const auto& value : found->second) add_distinct(distinct, trim(utf8(value)));
+      for (const auto& value : found->second)
+        add_distinct(distinct, core::trimmed(utf8(value), core::kWhitespace));
     });
     return distinct;
   }
@@ -131,7 +130,7 @@ class Properties {
 
 /// "B2", "B-2" or "B" alone: each side of a record counts as a disc.
 void read_vinyl_position(std::string_view text, core::Tags& tags) {
-  text = trim(text);
+  text = core::trimmed(text, core::kWhitespace);
   const int side = text.empty() ? 0 : (text.front() | 0x20) - 'a' + 1;
   if (side < 1 || side > 26) return;
   tags.track = text.size() == 1 ? 1 : leading_number(text.substr(text[1] == '-' || text[1] == '.' ? 2 : 1));
@@ -199,7 +198,7 @@ core::Tags to_tags(const TagLib::PropertyMap& map) {
   for (const auto& [key, values] : map) {
     constexpr std::string_view kPrefix = "PERFORMER:";
     if (!utf8(key).starts_with(kPrefix)) continue;
-    const auto role = rules::ingest::lower_ascii(utf8(key).substr(kPrefix.size()));
+    const auto role = core::lower_ascii(utf8(key).substr(kPrefix.size()));
     for (const auto& name : values)
       add_distinct(tags.performers, role.empty() ? utf8(name) : fmt::format("{} ({})", utf8(name), role));
   }
@@ -211,7 +210,7 @@ std::string to_lyrics(const TagLib::PropertyMap& map) {
   auto lyrics = properties.first("SYNCEDLYRICS|LYRICS|UNSYNCEDLYRICS|UNSYNCED LYRICS");
   for (const auto& [key, values] : map) {  // with a description or a language
     if (lyrics.empty() && !values.isEmpty() && (key.startsWith("LYRICS:") || key.startsWith("LYRICS-")))
-      lyrics = trim(utf8(values.front()));
+      lyrics = core::trimmed(utf8(values.front()), core::kWhitespace);
   }
   return lyrics;
 }
