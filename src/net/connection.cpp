@@ -17,6 +17,7 @@
 #include <poll.h>
 
 #include "core/await_tuple.hpp"
+#include "core/message_ids.hpp"
 #include "net/happy_eyeballs.hpp"
 
 namespace kadenza::net {
@@ -149,7 +150,7 @@ core::Task<core::Result<void>> Connection::handshake() {
   const long verdict = SSL_get_verify_result(tls_->native_handle());
   if (verdict == X509_V_OK) co_return failure("Encrypting the connection to", error);
   co_return core::fail(core::Errc::kUnavailable,
-                       core::message("server_certificate_untrusted",
+                       core::message(core::message_ids::kServerCertificateUntrusted,
                                      "The certificate of {} is not trusted: {}. If your own certificate "
                                      "authority issued it, pass the CA file with --ca.",
                                      endpoint_.url(), X509_verify_cert_error_string(verdict)));

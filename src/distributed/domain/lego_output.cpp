@@ -64,8 +64,8 @@ Failure parse_lego_failure(std::string_view output, core::WallTime now) {
   if (output.contains("acme: error: 503") || output.contains("Service busy")) {
     const core::WallTime until = now + std::chrono::minutes(5);
     return {{core::Errc::kUnavailable,
-             core::message("domain_authority_busy", "The certificate authority is busy. Try again after {}.",
-                           time_text(until))},
+             core::message(core::message_ids::kDomainAuthorityBusy,
+                           "The certificate authority is busy. Try again after {}.", time_text(until))},
             until};
   }
   if (output.contains("acme:error:rateLimited") || output.contains("acme: error: 429")) {

@@ -18,6 +18,7 @@
 #include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
+#include "core/message_ids.hpp"
 #include "core/message_json.hpp"
 #include "distributed/connectivity/addresses.hpp"
 #include "distributed/domain/config.hpp"
@@ -273,7 +274,7 @@ JsonTask Domain::State::begin_setup(boost::json::object params) {
     if (!terms) co_return std::unexpected<core::Error>(terms.error());
     co_return core::fail(
         core::Errc::kInvalidArgument,
-        core::message("domain_terms_required",
+        core::message(core::message_ids::kDomainTermsRequired,
                       "This needs your agreement to the certificate authority's terms: {}", *terms));
   }
   KADENZA_CO_TRY_VOID(check_no_setup());
