@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/backoff.hpp"
 #include "core/log.hpp"
 
 namespace kadenza::distributed::repair {
@@ -43,7 +44,7 @@ std::optional<core::SongId> Mender::due() {
   for (auto& [id, attempt] : pending_) {
     if (attempt.at > now) continue;
     attempt.at = now + attempt.pause;
-    attempt.pause = std::min(2 * attempt.pause, kLastPause);
+    attempt.pause = core::Backoff{kFirstPause, kLastPause}.next(attempt.pause);
     return id;
   }
   return std::nullopt;

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/ids.hpp"
+#include "core/json_getters.hpp"
 #include "core/lyrics.hpp"
 #include "core/percent_encoding.hpp"
 #include "interface/client_command.hpp"
@@ -18,7 +19,6 @@
 #include "interface/id_prefix.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/table.hpp"
-#include "middleware/json_answers.hpp"
 #include "rules/ingest/tag_rules.hpp"
 
 namespace kadenza::interface {
@@ -137,8 +137,8 @@ EditAnswer list_removed(middleware::Client& client, const EditArguments& /*argum
   boost::json::array songs;
   for (std::string target = "/api/v1/removed?limit=500"; !target.empty();) {
     KADENZA_CO_TRY(const auto page, co_await client.call(Verb::get, target));
-    for (const auto& song : middleware::items(page, "items")) songs.push_back(song);
-    const auto next = middleware::text(page, "next");
+    for (const auto& song : core::json_items(page, "items")) songs.push_back(song);
+    const auto next = core::json_text(page, "next");
     target = next.empty() ? "" : "/api/v1/removed?limit=500&cursor=" + core::percent_encoded(next);
   }
   boost::json::object list;
@@ -148,11 +148,11 @@ EditAnswer list_removed(middleware::Client& client, const EditArguments& /*argum
 
 void print_song_rows(Console& console, const boost::json::object& list, std::string_view first_column) {
   Table table({false, true, true, true, false});
-  for (const auto& item : middleware::items(list, "songs")) {
+  for (const auto& item : core::json_items(list, "songs")) {
     if (!item.is_object()) continue;
     const auto cell = [&item](std::string_view key) {
-      const auto number = middleware::whole_number(item.get_object(), key);
-      return Cell{number > 0 ? std::to_string(number) : printable(middleware::text(item.get_object(), key))};
+      const auto number = core::json_number(item.get_object(), key);
+      return Cell{number > 0 ? std::to_string(number) : printable(core::json_text(item.get_object(), key))};
     };
     table.add({cell(first_column), cell("title"), cell("artist"), cell("album"), cell("id")});
   }
@@ -162,11 +162,11 @@ void print_song_rows(Console& console, const boost::json::object& list, std::str
 void print_item(Console& console, const EditArguments& /*arguments*/, const boost::json::object& item) {
   for (const std::string_view key :
        {"id", "title", "artist", "album", "album_artist", "album_id", "disc", "track", "year", "format"}) {
-    const auto number = middleware::whole_number(item, key);
-    const auto value = number > 0 ? std::to_string(number) : middleware::text(item, key);
+    const auto number = core::json_number(item, key);
+    const auto value = number > 0 ? std::to_string(number) : core::json_text(item, key);
     if (!value.empty()) console.out << fmt::format("{:<14}{}\n", key, printable(value));
   }
-  const auto genres = middleware::texts(item, "genres");
+  const auto genres = core::json_texts(item, "genres");
   if (!genres.empty())
     console.out << printable(fmt::format("{:<14}{}", "genres", fmt::join(genres, ", "))) << '\n';
   print_song_rows(console, item, "track");
@@ -179,8 +179,8 @@ void print_song_show(Console& console, const EditArguments& arguments, const boo
   Table table(std::vector<bool>(6, false));
   for (const auto& alternate : alternates) {
     if (!alternate.is_object()) continue;
-    const auto seconds = middleware::whole_number(alternate.get_object(), "duration_ms") / 1000;
-    const auto size = middleware::whole_number(alternate.get_object(), "size");
+    const auto seconds = core::json_number(alternate.get_object(), "duration_ms") / 1000;
+    const auto size = core::json_number(alternate.get_object(), "size");
     table.add({{fitted("alternate", 14 - Table::kGap)},
                {text_of(alternate, "hash").substr(0, hash_length)},
                {text_of(alternate, "format")},
@@ -207,7 +207,7 @@ void print_removal(Console& console, const EditArguments& arguments, const boost
 }
 
 void print_removed(Console& console, const EditArguments& /*arguments*/, const boost::json::object& list) {
-  if (middleware::items(list, "songs").empty()) console.out << tr("No song was removed.") << '\n';
+  if (core::json_items(list, "songs").empty()) console.out << tr("No song was removed.") << '\n';
   print_song_rows(console, list, "removed");
 }
 

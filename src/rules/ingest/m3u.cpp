@@ -147,19 +147,6 @@ core::Result<M3u> parse_m3u(std::string_view text) {
   return playlist;
 }
 
-std::string percent_decoded(std::string_view text) {
-  std::string bytes;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const auto digits = text.substr(at + 1, 2);
-    unsigned char byte = 0;
-    const bool escape = text[at] == '%' && digits.size() == 2 &&
-                        std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr == digits.data() + 2;
-    bytes += escape ? static_cast<char>(byte) : text[at];
-    if (escape) at += 2;
-  }
-  return bytes;
-}
-
 std::string resolved_lines(const std::map<std::size_t, core::SongId>& songs) {
   std::string text = "\n";
   for (const auto& [line, song] : songs) text += fmt::format("#KADENZA-LINE:{},{}\n", line, song.text());

@@ -38,9 +38,6 @@ core::Result<M3u> parse_m3u(std::string_view text);
 /// Lines to append to a playlist, which tell parse_m3u() the songs of the entries on these lines.
 std::string resolved_lines(const std::map<std::size_t, core::SongId>& songs);
 
-/// "%20" becomes a space; a malformed escape stays.
-std::string percent_decoded(std::string_view text);
-
 /// UTF-8, with paths of the form Artist/Album/01 Title.ext.
 std::string write_m3u(const core::Playlist& playlist);
 
