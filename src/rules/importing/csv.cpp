@@ -82,7 +82,8 @@ bool for_each_row(std::string_view text, char delimiter, const std::function<voi
   const auto on_cell = [](void* bytes, std::size_t size, void* data) {
     Row& row = static_cast<State*>(data)->row;
     const auto cell = size > 0 ? std::string_view(static_cast<const char*>(bytes), size) : std::string_view();
-    if (row.size() < kColumnsMax) row.emplace_back(ingest::trim(cell.substr(0, core::kTagTextBytesMax * 4)));
+    if (row.size() < kColumnsMax)
+      row.emplace_back(core::trimmed(cell.substr(0, core::kTagTextBytesMax * 4), core::kWhitespace));
   };
   const auto on_row = [](int, void* data) {
     auto& of = *static_cast<State*>(data);

@@ -10,7 +10,6 @@
 
 #include "core/json_input.hpp"
 #include "core/text.hpp"
-#include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::importing {
 namespace {
@@ -85,7 +84,7 @@ core::Result<void> History::add(SavedPlaylist playlist) {
   take_text(playlist.comment, core::kCommentBytesMax);
   take_text(playlist.key, core::kNameBytesMax);
   take_text(playlist.file, kPathBytesMax);
-  if (ingest::trim(playlist.name).empty()) playlist.name = "Playlist";
+  if (core::trimmed(playlist.name, core::kWhitespace).empty()) playlist.name = "Playlist";
   take_text(playlist.rules, kRulesBytesMax);
   references_ += playlist.songs.size();
   playlists_.push_back(std::move(playlist));
@@ -123,13 +122,13 @@ core::WallTime date_added_on_server(core::WallTime created, core::WallTime first
 
 std::optional<core::WallTime> parse_time(std::string_view text) {
   constexpr std::size_t kDateLength = 10, kMinuteLength = 16;
-  text = ingest::trim(text);
+  text = core::trimmed(text, core::kWhitespace);
   if (text.size() < kMinuteLength) return std::nullopt;
   const auto zone_at = std::min(text.find_first_of(" Z+-", kMinuteLength), text.size());
   std::string time(text.substr(0, zone_at));
   time[kDateLength] = 'T';
   if (time.size() == kMinuteLength) time += ":00";
-  const auto rest = ingest::trim(text.substr(zone_at));
+  const auto rest = core::trimmed(text.substr(zone_at), core::kWhitespace);
   std::string zone(rest.substr(0, rest.find(' ')));
   if (zone.empty() || zone == "UTC") zone = "Z";
   if (zone.size() == 5) zone.insert(3, 1, ':');
@@ -137,7 +136,7 @@ std::optional<core::WallTime> parse_time(std::string_view text) {
 }
 
 std::uint64_t parse_count(std::string_view text, std::uint64_t largest) {
-  text = ingest::trim(text);
+  text = core::trimmed(text, core::kWhitespace);
   std::uint64_t value = 0;
   std::from_chars(text.data(), text.data() + text.size(), value);
   return value <= largest ? value : 0;

@@ -5,8 +5,8 @@
 
 #include <boost/json/parse.hpp>
 
+#include "core/text.hpp"
 #include "rules/importing/history.hpp"
-#include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::importing {
 
@@ -28,7 +28,7 @@ core::Result<void> read_json_lines(Input& file,
       begin = end + 1;
       ++number;
       if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-      if (ingest::trim(text).empty()) continue;
+      if (core::trimmed(text, core::kWhitespace).empty()) continue;
       boost::system::error_code error;
       const auto line = boost::json::parse(text, error);
       if (error) return bad_line(error.message());

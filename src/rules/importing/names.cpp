@@ -12,7 +12,6 @@
 
 #include "core/identity.hpp"
 #include "core/text.hpp"
-#include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::importing {
 namespace {
@@ -151,7 +150,7 @@ bool is_neutral(std::string_view addition, Vocabulary more_markers) {
 
 std::string_view without_additions(std::string_view name, Vocabulary more_markers) {
   for (bool after_remaster = false;;) {
-    name = ingest::trim(name);
+    name = core::trimmed(name, core::kWhitespace);
     const bool bracketed = name.ends_with(')') || name.ends_with(']');
     auto at = bracketed ? name.find_last_of("([") : name.rfind(" - ");
     for (const std::string_view guest : {" feat. ", " Feat. ", " ft. ", " Ft. "}) {
@@ -311,7 +310,7 @@ std::vector<std::string_view> credited_names(std::string_view artists) {
         next = at + separator.size();
       }
     }
-    const auto name = ingest::trim(artists.substr(begin, end - begin));
+    const auto name = core::trimmed(artists.substr(begin, end - begin), core::kWhitespace);
     if (!name.empty() && core::lower_ascii(name) != "the") names.push_back(name);
     begin = next;
   }
@@ -319,7 +318,7 @@ std::vector<std::string_view> credited_names(std::string_view artists) {
 }
 
 std::vector<std::string_view> guests_in(std::string_view title) {
-  const auto additions = ingest::trim(title).substr(plain_title(title).size());
+  const auto additions = core::trimmed(title, core::kWhitespace).substr(plain_title(title).size());
   const auto lower = core::lower_ascii(additions);
   for (const std::string_view marker :
        {"feat. ", "feat ", "ft. ", "featuring ", "(with ", "[with ", "- with "}) {

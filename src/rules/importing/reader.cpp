@@ -14,7 +14,6 @@
 #include "rules/importing/json_lines.hpp"
 #include "rules/importing/own_formats.hpp"
 #include "rules/ingest/encoding.hpp"
-#include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::importing {
 namespace {
@@ -68,7 +67,7 @@ Format recognise(std::string_view head) {
   if (head.starts_with("SQLite format 3")) return Format::kSqlite;
   if (head.starts_with("\x37\x7F\x06\x82") || head.starts_with("\x37\x7F\x06\x83")) return Format::kSqliteLog;
   const auto unified = ingest::unify_text_file(head);
-  const auto text = ingest::trim(unified);
+  const auto text = core::trimmed(unified, core::kWhitespace);
   if (text.starts_with('<')) return text.contains("<plist") ? Format::kPlist : Format::kUnknown;
   if (text.starts_with('{') || text.starts_with('[')) {
     const auto names = [text](std::string_view format) {

@@ -2,27 +2,11 @@
 #pragma once
 
 #include <algorithm>
-#include <string>
 #include <string_view>
 
 /// String helpers for paths and lines of text. Paths use '/' and may contain any bytes; the file system is
 /// never consulted. Returned views point into the argument.
 namespace kadenza::rules::ingest {
-
-inline std::string_view trim(std::string_view text) {
-  constexpr std::string_view kBlank = " \t\r\n";
-  const auto first = text.find_first_not_of(kBlank);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlank) - first + 1);
-}
-
-inline std::string lower_ascii(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
-}
 
 inline std::string_view name_of(std::string_view path) {
   return path.substr(path.rfind('/') + 1);

@@ -24,8 +24,7 @@ namespace kadenza::rules::smart {
 namespace {
 
 namespace json = boost::json;
-using ingest::lower_ascii;
-using ingest::trim;
+using core::lower_ascii;
 
 /// In the order of Operator.
 constexpr auto kOperatorNames = std::to_array<std::string_view>(
@@ -98,7 +97,7 @@ bool applies_to(Operator op, Field::Type type) {
 std::optional<double> number_in(const json::value& value) {
   double number = 0;
   if (const auto* string = value.if_string()) {
-    const auto text = trim(*string);
+    const auto text = core::trimmed(*string, core::kWhitespace);
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   } else if (value.is_number()) {
@@ -287,11 +286,11 @@ core::Result<std::vector<SortKey>> sort_keys_in(std::string_view text, bool reve
   while (!text.empty()) {
     const auto item = text.substr(0, text.find(','));
     text.remove_prefix(std::min(item.size() + 1, text.size()));
-    auto name = trim(item);
+    auto name = core::trimmed(item, core::kWhitespace);
     if (name.empty()) continue;
     if (keys.size() == kSortKeysMax) return too_complex();
     const bool descending = name.starts_with('-');
-    if (descending || name.starts_with('+')) name = trim(name.substr(1));
+    if (descending || name.starts_with('+')) name = core::trimmed(name.substr(1), core::kWhitespace);
     SortKey& key = keys.emplace_back();
     if (lower_ascii(name) == "random") continue;
     // Kadenza keeps no file times. The date added gives nearly the same order.
