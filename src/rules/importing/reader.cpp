@@ -8,6 +8,7 @@
 #include <boost/json/memory_resource.hpp>
 #include <boost/json/parser.hpp>
 
+#include "core/message_ids.hpp"
 #include "core/text.hpp"
 #include "rules/importing/csv.hpp"
 #include "rules/importing/itunes.hpp"
@@ -41,7 +42,7 @@ std::unexpected<core::Error> incomplete_backup() {
   return core::fail(
       core::Errc::kInvalidArgument,
       core::message(
-          "incomplete_personal_export",
+          core::message_ids::kIncompletePersonalExport,
           "This is not a complete export of personal data. Import the personal-data.json of an export."));
 }
 

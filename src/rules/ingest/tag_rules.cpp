@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/message_ids.hpp"
 #include "core/tag_fields.hpp"
 #include "core/text.hpp"
 #include "rules/ingest/pattern.hpp"
@@ -120,7 +121,8 @@ core::Tags usable_tags(const core::Tags& tags) {
 std::optional<core::Message> placeholder_warning(const core::Tags& tags) {
   const bool in_title = is_placeholder_title(tags.title);
   if (!in_title && !is_placeholder_artist(tags.artist)) return std::nullopt;
-  return core::message("tag_is_placeholder", "“{}” is a placeholder; --guess takes the name from the path",
+  return core::message(core::message_ids::kTagIsPlaceholder,
+                       "“{}” is a placeholder; --guess takes the name from the path",
                        in_title ? tags.title : tags.artist);
 }
 

@@ -17,6 +17,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/message_ids.hpp"
 #include "core/text.hpp"
 #include "rules/ingest/text.hpp"
 
@@ -248,7 +249,7 @@ class RuleReader {
     if (found) return *found;
     return core::fail(
         core::Errc::kInvalidArgument,
-        core::message("smart_playlist_reference_unknown",
+        core::message(core::message_ids::kSmartPlaylistReferenceUnknown,
                       "A rule refers to the playlist “{}”, which is unknown or ambiguous here. Import that "
                       "playlist first, and refer to it by its name or its id in Kadenza.",
                       excerpt(text)));

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/message_ids.hpp"
 #include "rules/ingest/text.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -37,7 +38,7 @@ Task<Result<void>> postpone_restless_files(ScanProgress& scan) {
     scan.skipped.insert(file.path);
     file.result = SeenFile::Result::kRetry;
     file.reason =
-        core::message("folder_file_postponed",
+        core::message(core::message_ids::kFolderFilePostponed,
                       "it keeps changing, so it is read once a day; “kadenza folder accept” reads it now");
     scan.results.files.push_back(std::move(file));
   };

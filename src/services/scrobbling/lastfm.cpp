@@ -9,6 +9,7 @@
 #include <openssl/evp.h>
 
 #include "core/json_getters.hpp"
+#include "core/message_ids.hpp"
 #include "core/percent_encoding.hpp"
 #include "services/scrobbling/json.hpp"
 #include "services/scrobbling/protocol.hpp"
@@ -79,7 +80,7 @@ Verdict::Fate fate_of(const boost::json::value& scrobble) {
 core::Message lastfm_problem(const HttpReply& reply, std::int64_t error) {
   if (error == kRateLimitExceeded || reply.status == 429) return rate_limited(Service::kLastFm);
   if (error == kInvalidApiKey || error == kInvalidSignature || error == kSuspendedApiKey) {
-    return core::message("lastfm_api_key_rejected",
+    return core::message(core::message_ids::kLastfmApiKeyRejected,
                          "Last.fm rejects this server's API key or secret. Ask an admin to check them.");
   }
   if (error == 0) return unexpected_reply(Service::kLastFm, reply.status);
@@ -153,7 +154,7 @@ class LastFm final : public Protocol {
     const auto error = number_of(body, "error");
     if (error == kTokenNotApproved) {
       return core::fail(core::Errc::kInvalidArgument,
-                        core::message("lastfm_not_approved",
+                        core::message(core::message_ids::kLastfmNotApproved,
                                       "Access is not approved yet. Open the link and allow it on Last.fm."));
     }
     if (error == kTokenExpired || error == kAuthenticationFailed) {
