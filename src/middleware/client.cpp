@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "core/percent_encoding.hpp"
 #include "core/sha256.hpp"
 #include "middleware/health.hpp"
@@ -76,10 +77,10 @@ std::string names_query(const UploadDetails& details) {
 /// Whether sending a file that is stored already could change its song or report a difference.
 bool adds_to(const UploadDetails& details, const std::string& cover_hash, const SongInfo& song) {
   if (is_removed(song)) return details.restore;
-  const auto corrected = texts(song.json, "corrected");
+  const auto corrected = core::json_texts(song.json, "corrected");
   const auto differs = [&](const std::string& field, const std::string& hash) {
     const bool kept = !details.update && std::ranges::find(corrected, field) != corrected.end();
-    return !hash.empty() && !kept && hash != text(song.json, field + "_hash");
+    return !hash.empty() && !kept && hash != core::json_text(song.json, field + "_hash");
   };
   return (details.update && (!details.query.empty() || !corrected.empty())) || differs("cover", cover_hash) ||
          differs("lyrics", details.lyrics.empty() ? "" : core::sha256(details.lyrics).text());
@@ -200,7 +201,7 @@ core::Task<core::Result<json::object>> Client::call(http::verb method, std::stri
 
 core::Task<core::Result<json::object>> Client::call_json(http::verb method, std::string target,
                                                          json::object body) {
-  TextBody text(json::serialize(body));
+  TextBody core::json_text(json::serialize(body));
   body = json::object();
   std::string type = "application/json";
   co_return co_await call(method, std::move(target), &text, std::move(type));

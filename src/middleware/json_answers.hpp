@@ -7,13 +7,8 @@
 
 namespace kadenza::middleware {
 
-/// A member of an answer; empty, 0 or `otherwise` if it is absent or of another type.
-std::string text(const boost::json::object& object, std::string_view key);
-std::uint64_t whole_number(const boost::json::object& object, std::string_view key);
-bool flag(const boost::json::object& object, std::string_view key, bool otherwise = false);
-std::span<const boost::json::value> items(const boost::json::object& object, std::string_view key);
+/// A member of an answer; empty if it is absent or of another type.
 std::vector<core::Message> messages(const boost::json::object& object, std::string_view key);
-std::vector<std::string> texts(const boost::json::object& object, std::string_view key);
 
 bool is_removed(const SongInfo& song);
 

@@ -254,7 +254,8 @@ std::string_view plain_album(std::string_view album) {
 
 std::string_view base_title(std::string_view title) {
   title = plain_title(title);
-  return ingest::trim(title.substr(0, std::min(title.find_first_of("([{<", 1), title.find(" - ", 1))));
+  return core::trimmed(title.substr(0, std::min(title.find_first_of("([{<", 1), title.find(" - ", 1))),
+                       core::kWhitespace);
 }
 
 std::uint8_t versions_in(std::string_view text) {

@@ -80,7 +80,7 @@ Texts genre_pieces(std::string_view genre) {
         has_open_parenthesis(piece))
       return {std::string(genre)};
     add_distinct(pieces, piece);
-    rest = trim(rest.substr(std::min(end + 1, rest.size())));
+    rest = core::trimmed(rest.substr(std::min(end + 1, rest.size())), core::kWhitespace);
   }
   return pieces;
 }
