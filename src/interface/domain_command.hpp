@@ -5,7 +5,7 @@ namespace kadenza::interface {
 
 class CommandLine;
 
-/// `kadenza cluster domain set|show|remove`.
+/// Declares `kadenza cluster domain set|show|remove`.
 void add_domain_command(CommandLine& line);
 
 }  // namespace kadenza::interface

@@ -7,6 +7,7 @@
 
 #include "interface/console.hpp"
 
+/// Tells the user whether a link works only in the home network, before they send it to somebody outside.
 namespace kadenza::interface {
 
 /// Whether the host of `url` is a private address or a name of a home network. The player has the same rule

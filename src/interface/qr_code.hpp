@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 
+/// Renders a QR code as text, so that a phone can open a link shown in a terminal. The caller prints it.
 namespace kadenza::interface {
 
 /// Lines of block characters, black on white whatever the terminal's theme. Empty if the code needs more than

@@ -5,7 +5,7 @@ namespace kadenza::interface {
 
 class CommandLine;
 
-/// Declares `kadenza cluster replication`. After the command `cluster`.
+/// Declares `kadenza cluster replication`. The command `cluster` must be declared first.
 void add_replication_command(CommandLine& line);
 
 }  // namespace kadenza::interface

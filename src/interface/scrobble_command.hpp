@@ -5,7 +5,7 @@ namespace kadenza::interface {
 
 class CommandLine;
 
-/// `kadenza scrobble status|connect|disconnect|configure`.
+/// Declares `kadenza scrobble status|connect|disconnect|configure`.
 void add_scrobble_command(CommandLine& line);
 
 }  // namespace kadenza::interface

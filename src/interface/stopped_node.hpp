@@ -8,6 +8,8 @@
 #include "core/error.hpp"
 #include "core/message.hpp"
 
+/// Explains why a node is not running. There is no control socket to ask, so these functions inspect the data
+/// folder, where a failed start leaves its error. Blocking.
 namespace kadenza::interface {
 
 inline constexpr const char* kServiceHome = "/var/lib/kadenza";

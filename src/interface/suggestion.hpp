@@ -10,6 +10,7 @@ namespace CLI {
 class App;
 }
 
+/// "Did you mean" hints for mistyped commands and flags, chosen by edit distance. Pure functions.
 namespace kadenza::interface {
 
 std::size_t edit_distance(std::string_view a, std::string_view b);

@@ -12,7 +12,7 @@
 
 namespace kadenza::interface {
 
-/// The options of an `edit` command. It must stay where it is once they are declared.
+/// The options of an `edit` command. The parser points to this object: do not move it after declare().
 class TagOptions {
  public:
   void declare(CLI::App& command, bool of_album);

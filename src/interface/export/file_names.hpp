@@ -6,6 +6,8 @@
 
 #include "interface/export/track.hpp"
 
+/// Names for exported files and folders. They are made from tags, which may contain any character. Pure
+/// functions; ExportDestination resolves collisions.
 namespace kadenza::interface {
 
 /// `text` as one visible path component that is valid on Linux, macOS, Windows and FAT. Never empty.

@@ -7,6 +7,8 @@
 
 #include "interface/export/track.hpp"
 
+/// The first step of `kadenza export`: asks the server which songs to export. It writes no files. The client
+/// and the filters must outlive the call.
 namespace kadenza::interface {
 
 struct ExportSelection {

@@ -6,6 +6,8 @@
 
 #include "interface/export/track.hpp"
 
+/// The files that an export writes beside the audio. Audio is exported unchanged, so corrections are
+/// preserved only in these files. The client and the tracks must outlive the call.
 namespace kadenza::interface {
 
 struct ExportedFile {

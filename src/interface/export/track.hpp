@@ -8,10 +8,10 @@
 
 namespace kadenza::interface {
 
-/// A song to export.
+/// What an export needs to name, download and describe one song. A plain value, kept for the whole run.
 struct ExportTrack {
   middleware::SongInfo song;  ///< without `json`, so that a large library fits in memory
-  std::string album_artist;   ///< under whom the library lists it
+  std::string album_artist;   ///< the artist that the library lists it under
   std::string album_id;       ///< empty without an album
   std::uint16_t disc = 0;
   std::uint16_t number = 0;

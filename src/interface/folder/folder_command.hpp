@@ -7,7 +7,7 @@ namespace kadenza::interface {
 
 class CommandLine;
 
-/// `kadenza folder` and its subcommands (docs/guides/library-folders.md).
+/// Declares `kadenza folder` and its subcommands (docs/guides/library-folders.md).
 void add_folder_command(CommandLine& line);
 
 /// The size of the backups of this node's folders, as far as it can tell. Blocking.

@@ -12,6 +12,9 @@
 #include "interface/console.hpp"
 #include "interface/folder/restore_target.hpp"
 
+/// Restores and repairs the files of a library folder from its backup. The command reads the bytes from the
+/// node's control socket and writes them through a RestoreTarget, with the permissions of whoever runs it.
+/// Blocking.
 namespace kadenza::interface {
 
 struct RestoreOptions {
@@ -27,7 +30,7 @@ struct RestoreItem {
   std::string song;  ///< the id under which `folder.read` finds the bytes
 };
 
-/// Of an entry of `folder.backup` or `trash.list`.
+/// Parses an entry of `folder.backup` or `trash.list`.
 RestoredFile restored_file(const boost::json::value& entry);
 
 /// Writes the items and returns a report, which lists those that failed. Fails as a whole if the disk is

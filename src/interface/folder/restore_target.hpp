@@ -29,7 +29,7 @@ struct RestoredFile {
 class RestoreTarget {
  public:
   enum class State : std::uint8_t { kAbsent, kSame, kDifferent };
-  /// Returns a non-empty start of the range.
+  /// Reads the range, or a non-empty prefix of it.
   using Source = std::function<core::Result<std::vector<std::uint8_t>>(core::ByteRange)>;
 
   /// With `create`, makes the directory if it is missing; without, a missing one has no files.
@@ -40,8 +40,8 @@ class RestoreTarget {
   /// Also kConflict if the name is taken, kCorrupted if the bytes do not match the hash, kNoSpace, and the
   /// errors of `source`.
   core::Result<void> write(const RestoredFile& file, const Source& source) const;
-  /// The same in the place of a damaged file, with its owner and mode. That file is renamed to NAME.damaged
-  /// once the good one is complete. Returns its new path.
+  /// Like write(), but replaces a damaged file and keeps its owner and mode. That file is renamed to
+  /// NAME.damaged once the good one is complete. Returns its new path.
   core::Result<std::string> repair(const RestoredFile& file, const Source& source) const;
   /// `path` ends with a slash.
   core::Result<void> make_directory(const std::string& path) const;

@@ -5,7 +5,7 @@ namespace kadenza::interface {
 
 class CommandLine;
 
-/// `kadenza playlist` and `kadenza import`.
+/// These declare `kadenza playlist` and `kadenza import`.
 void add_playlist_command(CommandLine& line);
 void add_import_command(CommandLine& line);
 

@@ -10,6 +10,8 @@
 #include "core/task.hpp"
 #include "middleware/client.hpp"
 
+/// The part of `kadenza export` that saves a user's playlists and listening data. It runs after the songs are
+/// written, because playlists refer to their files.
 namespace kadenza::interface {
 
 inline constexpr std::string_view kPersonalDataFile = "personal-data.json";

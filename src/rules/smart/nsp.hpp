@@ -17,7 +17,7 @@ struct Nsp {
   std::string comment;
   bool is_public = false;
   Rules rules;
-  std::string unknown_setting = {};  ///< one of those that were ignored, as Navidrome ignores them
+  std::string unknown_setting = {};  ///< an unknown key, if any; ignored, as in Navidrome
 };
 
 /// kInvalidArgument names the first unknown field or operator, since dropping it would change the
@@ -27,7 +27,8 @@ core::Result<Nsp> parse_nsp(std::string_view text, std::span<const core::Playlis
 
 /// Canonical: equal rules give equal text, and parse_nsp() reads it back unchanged.
 std::string to_json(const Rules& rules);
-/// Both steps: what PlaylistEdit::rules takes and Playlist::rules returns. It refuses an unknown setting.
+/// parse_nsp(), then to_json(): the form of PlaylistEdit::rules and Playlist::rules. Refuses unknown
+/// settings.
 core::Result<std::string> canonical_rules(std::string_view text,
                                           std::span<const core::PlaylistInfo> playlists = {});
 

@@ -11,6 +11,7 @@
 #include "rules/smart/fields.hpp"
 
 /// The rules of a smart playlist as checked values (docs/reference/smart-playlist-rules.md).
+/// parse_nsp() builds them from JSON, and services/listeners evaluates them. They can be copied freely.
 namespace kadenza::rules::smart {
 
 inline constexpr std::size_t kNspBytesMax = 100U << 10U;

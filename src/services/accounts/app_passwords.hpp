@@ -12,6 +12,8 @@
 #include "core/users.hpp"
 #include "services/accounts/account_book.hpp"
 
+/// App passwords are generated secrets that apps use instead of the account's password. These functions keep
+/// no state: the passwords are stored in the AccountBook.
 namespace kadenza::services::accounts {
 
 inline constexpr std::size_t kAppPasswordsPerUserMax = 64;

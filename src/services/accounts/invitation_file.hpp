@@ -9,6 +9,8 @@
 #include "core/ids.hpp"
 #include "core/users.hpp"
 
+/// Reads and writes the file of the account invitations that this node issued. UserManager owns the file and
+/// serialises writes.
 namespace kadenza::services::accounts {
 
 inline constexpr std::string_view kInvitationsFile = "account-invitations";

@@ -13,7 +13,7 @@ namespace kadenza::services::accounts {
 bool append_to_journal(const std::string& document, std::string_view delta);
 /// The deltas up to the first torn one.
 std::vector<std::string> read_journal(const std::string& document);
-/// After the document was saved. Replaying a journal that survives this does no harm.
+/// Call after saving the document. Replaying a journal that survives this does no harm.
 void clear_journal(const std::string& document);
 
 }  // namespace kadenza::services::accounts

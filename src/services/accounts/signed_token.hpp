@@ -11,6 +11,8 @@
 #include "core/clock.hpp"
 #include "services/accounts/account_keys.hpp"
 
+/// Session tokens signed with the account key of the cluster. The signature lets any node accept a token
+/// right after login, before the session has replicated. Thread-safe.
 namespace kadenza::services::accounts {
 
 /// How long a token is accepted on its signature alone, by nodes that its session has not reached yet.

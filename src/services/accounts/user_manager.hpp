@@ -75,9 +75,9 @@ class UserManager final : public core::Users {
   core::Task<core::Result<void>> write(Write work, core::Receipt receipt);
   core::WallTime now() const { return accounts_.config().clock->wall_now(); }
   std::vector<StoredInvitation> usable_invitations() const;
-  /// Also brings the ledger up to date with those that come and go.
+  /// Saves the list, and records added and removed invitations in the ledger.
   core::Result<void> store_invitations(std::vector<StoredInvitation> invitations);
-  /// Makes the end of invitations final once their creator may not invite.
+  /// Permanently revokes the invitations whose creator may no longer invite.
   void drop_ended_invitations();
   core::Result<StoredUser> create_invited(const std::string& code, const std::string& name,
                                           const std::string& password);

@@ -8,7 +8,7 @@
 
 namespace kadenza::services::formats {
 
-/// Of any stored file. Keeps its record, with a hash for each chunk, within one message.
+/// The largest stored file. Keeps its record, with a hash for each chunk, within one message.
 inline constexpr std::uint64_t kSongBytesMax = std::uint64_t{4} << 30U;
 
 /// The limits of a row or record (docs/reference/formats/library.md). A node checks them both before it

@@ -7,6 +7,7 @@
 
 #include "core/song.hpp"
 
+/// Builds the header of a track that is cut from a CUE image. It does no I/O.
 namespace kadenza::services::media {
 
 /// What precedes the frames of a FLAC file (RFC 9639, section 8), with the tags that a CUE sheet can give.

@@ -7,6 +7,8 @@
 #include "core/music_library.hpp"
 #include "services/search/shard_index.hpp"
 
+/// Validates a search request and turns it into shard queries. A cursor holds the last hit of a page, so no
+/// node keeps state between pages. Pure functions.
 namespace kadenza::services::search {
 
 /// A request as passes over all shards.

@@ -14,6 +14,8 @@
 #include "core/music_library.hpp"
 #include "core/task.hpp"
 
+/// The interface to one node's part of the search index. A search across nodes calls find() on nodes that
+/// have the shards, merges their hits, and calls load() locally to get the rows.
 namespace kadenza::services::search {
 
 /// A song's shard is the first byte of its id. Albums and artists are one more shard, which every node

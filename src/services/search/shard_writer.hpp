@@ -68,11 +68,11 @@ class ShardWriter {
   const catalogue::Catalogue& catalogue_;
   const std::size_t batch_songs_;
   std::optional<Resharding> resharding_;
-  std::uint64_t peak_documents_ = 0;  // since the files were last as small as they can be
+  std::uint64_t peak_documents_ = 0;  // since the index was last compact
   std::atomic<bool> current_{false};
   std::atomic<bool> damaged_{false};
 
-  mutable std::mutex mutex_;  // guards all below; the caller of update() reads what only it writes without it
+  mutable std::mutex mutex_;  // guards all below; update() needs no lock to read what only it writes
   Contents contents_;
   ShardSet stored_;
   ShardSet assigned_;

@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <cstdint>
 
+/// The ranking of search results. A tier combines a rewrite of the query, a kind of match and the fields
+/// searched; a row gets the rank of the best tier that it matches.
 namespace kadenza::services::search {
 
 /// How the typed query is changed before it is looked up.

@@ -27,7 +27,7 @@ class TranscodeCache : public std::enable_shared_from_this<TranscodeCache> {
     core::Digest digest;
   };
 
-  /// One entry in the making; discarded unless committed. One owner.
+  /// An entry being written; discarded unless committed. One owner.
   class Writer {
    public:
     Writer(std::shared_ptr<TranscodeCache> cache, const core::Digest& key);

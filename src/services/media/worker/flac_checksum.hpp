@@ -10,6 +10,8 @@
 
 struct AVMD5;
 
+/// Detects damaged FLAC audio by comparing the decoded samples with the MD5 in the header. Runs in the
+/// sandboxed worker.
 namespace kadenza::services::media {
 
 using FlacMd5 = std::array<std::uint8_t, 16>;

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <span>
 
+/// Reads the EXIF orientation of a picture, so that covers can be turned upright. Pure; the input is
+/// untrusted.
 namespace kadenza::services::media {
 
 /// Where a pixel of the upright picture lies in the stored one: swap x and y, then mirror.

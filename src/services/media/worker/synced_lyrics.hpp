@@ -4,6 +4,8 @@
 #include <taglib/id3v2tag.h>
 #include <taglib/synchronizedlyricsframe.h>
 
+/// Converts synchronised ID3v2 lyrics to LRC, the format in which the library stores timed lyrics. Runs in
+/// the sandboxed worker.
 namespace kadenza::services::media {
 
 /// The SYLT frame that has the words, rather than chords or events; null if there is none. Owned by `tag`.

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-/// How the values that a file has for one key become a list. Results are trimmed, distinct and at most
+/// Splits the values of a tag into a list. Results are trimmed, distinct and at most
 /// kListMax. Pure.
 namespace kadenza::services::media {
 
