@@ -3,6 +3,8 @@
 
 #include "services/crdt/stamp.hpp"
 
+/// Lets this layer write `crdt::` for the CRDTs, which are in `services` because standalone nodes use them
+/// too.
 namespace kadenza::distributed {
 
 namespace crdt = services::crdt;

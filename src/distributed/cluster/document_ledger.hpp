@@ -12,7 +12,9 @@
 
 namespace kadenza::distributed::cluster {
 
-/// The ledger in the cluster document. `document` and `exchange` outlive it.
+/// Records in the cluster document whether each invitation is open or closed, so that all members learn when
+/// one is used. is_closed() reads the local copy; refresh() first exchanges it with the other members, unless
+/// this process opened the invitation. `document` and `exchange` must outlive it.
 class DocumentLedger final : public services::accounts::InvitationLedger {
  public:
   DocumentLedger(ClusterDocument& document, ClusterExchange& exchange)

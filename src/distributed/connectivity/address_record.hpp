@@ -17,7 +17,8 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// What a node publishes about how to reach it.
+/// The addresses and relays at which a node can be reached. The node signs the record, so other members can
+/// pass it on but cannot alter it.
 struct AddressRecord {
   static constexpr std::size_t kAddressesMax = 8;
   static constexpr std::size_t kAddressBytesMax = 261;  ///< a DNS name and a port

@@ -9,7 +9,8 @@
 
 namespace kadenza::distributed::documents {
 
-/// The cluster's documents as the store of personal data. `documents` outlives it.
+/// Adapts the cluster's replicated Documents to the Store interface by turning names into document ids. It
+/// keeps no state. A read below the quorum may succeed with `complete` false. `documents` must outlive it.
 class ReplicatedStore final : public services::listeners::Store {
  public:
   explicit ReplicatedStore(Documents& documents) : documents_(documents) {}

@@ -15,6 +15,8 @@
 #include "core/task.hpp"
 #include "distributed/kademlia/endpoint.hpp"
 
+/// The ways to open a TCP connection to another node: dialled, reversed or relayed. A Route gives a connected
+/// socket, on which the caller then starts TLS. Deadlines here are in real time.
 namespace kadenza::distributed::rpc {
 
 using Socket = boost::asio::ip::tcp::socket;
@@ -40,7 +42,7 @@ struct OpenLink {
 
 /// One way to get a socket to a node.
 struct Route {
-  /// After the route before it began; it begins at once when that one has failed.
+  /// How long after the previous route this one starts. It starts at once if the previous one fails.
   std::chrono::milliseconds delay{};
   /// Gives a socket on the executor of the coroutine. May be cancelled. kUnavailable.
   std::function<core::Task<core::Result<OpenLink>>(TimePoint deadline)> open;

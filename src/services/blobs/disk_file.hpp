@@ -13,7 +13,7 @@ namespace kadenza::services::blobs {
 /// A file that is open for reading. Copies share it, and the last one closes it. Thread-safe.
 class DiskFile {
  public:
-  /// On no monitored disk.
+  /// For a file that is not on a monitored Disk: run() calls its work directly.
   explicit DiskFile(std::shared_ptr<const core::UniqueFd> file) : file_(std::move(file)) {}
   DiskFile(std::shared_ptr<Disk> disk, core::UniqueFd file)
       : disk_(std::move(disk)), file_(disk_->share(std::make_unique<core::UniqueFd>(std::move(file)))) {}

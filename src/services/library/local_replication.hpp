@@ -6,7 +6,8 @@
 
 namespace kadenza::services::library {
 
-/// A standalone node, which is the only replica of its songs. Its arguments must outlive it.
+/// Replication for a standalone node, which is the only replica of its songs. Stores and reads go to the
+/// local store, and the steps that would contact other nodes succeed at once. Its arguments must outlive it.
 class LocalReplication final : public Replication {
  public:
   LocalReplication(SongStore& songs, const core::Clock& clock) : songs_(songs), clock_(clock) {}

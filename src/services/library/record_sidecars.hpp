@@ -12,7 +12,8 @@
 
 namespace kadenza::services::library {
 
-/// The copy of each record that is kept beside the audio. Threading as for SidecarFolder.
+/// Keeps a copy of each song record in a file under blobs/records, from which the record can be restored if
+/// library.db loses it. Calls block; threading is as for SidecarFolder.
 class RecordSidecars {
  public:
   explicit RecordSidecars(const std::filesystem::path& data, std::shared_ptr<blobs::Disk> disk = nullptr)
@@ -20,7 +21,7 @@ class RecordSidecars {
 
   /// Empty if it is missing or corrupt. A salvaged record has no chunks.
   std::optional<core::SongRecord> read(const core::SongId& id) const;
-  /// Keeps the file's other fields.
+  /// Replaces the record and preserves the sidecar's other fields. Writes nothing if it is unchanged.
   core::Result<void> write(const core::SongRecord& record) const;
   core::Result<void> remove(const core::SongId& id) const { return files_.remove(id.text()); }
   core::Result<std::vector<core::SongId>> ids() const { return files_.ids<core::SongId>(); }

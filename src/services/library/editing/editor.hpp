@@ -8,7 +8,8 @@
 
 namespace kadenza::services::library {
 
-/// Turns corrections into amendments of catalogue rows.
+/// Implements core::SongEditor, which states the contract. For each correction it finds the target songs,
+/// amends their catalogue rows and publishes the amended rows.
 class Editor final : public core::SongEditor {
  public:
   explicit Editor(std::shared_ptr<const Editing> editing) : editing_(std::move(editing)) {}
