@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "core/error.hpp"
-#include "core/listeners.hpp"
+#include "core/listeners/playlists.hpp"
 #include "rules/smart/rules.hpp"
 
 /// Rules as JSON, in the format of Navidrome's .nsp files and of its database. Pure.

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/playlists.hpp"
 #include "rules/smart/fields.hpp"
 
 /// The rules of a smart playlist as checked values (docs/reference/smart-playlist-rules.md).
