@@ -201,7 +201,7 @@ core::Task<core::Result<json::object>> Client::call(http::verb method, std::stri
 
 core::Task<core::Result<json::object>> Client::call_json(http::verb method, std::string target,
                                                          json::object body) {
-  TextBody core::json_text(json::serialize(body));
+  TextBody text(json::serialize(body));
   body = json::object();
   std::string type = "application/json";
   co_return co_await call(method, std::move(target), &text, std::move(type));
