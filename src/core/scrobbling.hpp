@@ -13,7 +13,8 @@
 #include "core/accounts.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
-#include "core/listeners.hpp"
+#include "core/listeners/presence.hpp"
+#include "core/listeners/stars_and_plays.hpp"
 #include "core/task.hpp"
 
 namespace kadenza::core {

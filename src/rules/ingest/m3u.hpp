@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/error.hpp"
-#include "core/listeners.hpp"
+#include "core/listeners/playlists.hpp"
 
 /// Reads and writes extended M3U playlists, including the #KADENZA directives that carry song ids. Unknown
 /// directives are ignored, and locations are not resolved to files. The functions are pure and thread-safe.

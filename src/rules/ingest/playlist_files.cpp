@@ -50,7 +50,7 @@ std::vector<MarkedPlaylist> marked_playlists(const std::vector<core::PlaylistInf
   return marked;
 }
 
-core::Task<core::Result<std::vector<core::SongId>>> songs_in_playlist(core::Listeners& listeners,
+core::Task<core::Result<std::vector<core::SongId>>> songs_in_playlist(core::Playlists& listeners,
                                                                       core::Principal who,
                                                                       core::PlaylistId id,
                                                                       core::Deadline deadline) {
@@ -65,7 +65,7 @@ core::Task<core::Result<std::vector<core::SongId>>> songs_in_playlist(core::List
 /// have the same paths, such as /music/Favourites.m3u. So if it was made by other means (an upload, another
 /// folder), it must also have most of the file's songs.
 core::Task<core::Result<const MarkedPlaylist*>> playlist_at_path(
-    core::Listeners& listeners, core::Principal who, const std::vector<MarkedPlaylist>& marked,
+    core::Playlists& listeners, core::Principal who, const std::vector<MarkedPlaylist>& marked,
     const PlaylistFile& file, const PlaylistMark& mark, core::Deadline deadline) {
   for (const MarkedPlaylist& one : marked) {
     if (one.mark.folder == mark.folder && one.mark.path == mark.path) co_return &one;
@@ -112,7 +112,7 @@ std::string path_key(const std::string& path) {
 }
 
 core::Task<core::Result<std::optional<core::PlaylistInfo>>> find_synced_playlist(
-    core::Listeners& listeners, core::Principal who, std::string source, std::vector<core::SongId> songs,
+    core::Playlists& listeners, core::Principal who, std::string source, std::vector<core::SongId> songs,
     core::Deadline deadline) {
   KADENZA_CO_TRY(const auto playlists, co_await listeners.playlists(who, deadline));
   const auto marked = marked_playlists(playlists);
@@ -125,7 +125,7 @@ core::Task<core::Result<std::optional<core::PlaylistInfo>>> find_synced_playlist
   co_return found->info;
 }
 
-core::Task<core::Result<SyncedPlaylist>> sync_playlist(core::Listeners& listeners, core::Principal who,
+core::Task<core::Result<SyncedPlaylist>> sync_playlist(core::Playlists& listeners, core::Principal who,
                                                        PlaylistFile file, core::Deadline deadline) {
   if (!who.receipt.accepts_unreplicated()) who.receipt = core::Receipt(false);
   KADENZA_CO_TRY(auto playlists, co_await listeners.playlists(who, deadline));
@@ -195,7 +195,7 @@ core::Task<core::Result<SyncedPlaylist>> sync_playlist(core::Listeners& listener
   co_return synced;
 }
 
-core::Task<core::Result<SyncedPlaylist>> import_nsp(core::Listeners& listeners, core::Principal who,
+core::Task<core::Result<SyncedPlaylist>> import_nsp(core::Playlists& listeners, core::Principal who,
                                                     NspImport file, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto playlists, co_await listeners.playlists(who, deadline));
   KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(unify_text_file(file.text), playlists));

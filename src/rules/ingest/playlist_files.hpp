@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/playlists.hpp"
 
 /// Creates and updates playlists from M3U and .nsp (Navidrome smart playlist) files. A PlaylistMark links a
 /// synced playlist to its file, so importing the file again creates no duplicate. The caller reads the file
@@ -52,14 +52,14 @@ struct SyncedPlaylist {
 
 /// The caller's playlist that sync_playlist() made of the file at `source`, which has `songs`.
 core::Task<core::Result<std::optional<core::PlaylistInfo>>> find_synced_playlist(
-    core::Listeners& listeners, core::Principal who, std::string source, std::vector<core::SongId> songs,
+    core::Playlists& listeners, core::Principal who, std::string source, std::vector<core::SongId> songs,
     core::Deadline deadline);
 
 /// Makes a private playlist of the file, or updates the one made earlier, also if the file has moved. Edits
 /// that were made in Kadenza stay until the file's songs or rules change; a library folder's songs are then
 /// merged with them. Only its folder updates such a playlist. An .nsp file may make a playlist shared.
-/// Errors are those of Listeners and of parse_nsp().
-core::Task<core::Result<SyncedPlaylist>> sync_playlist(core::Listeners& listeners, core::Principal who,
+/// Errors are those of Playlists and of parse_nsp().
+core::Task<core::Result<SyncedPlaylist>> sync_playlist(core::Playlists& listeners, core::Principal who,
                                                        PlaylistFile file, core::Deadline deadline);
 
 struct NspImport {
@@ -71,8 +71,8 @@ struct NspImport {
 };
 
 /// Makes a smart playlist of an .nsp file, unless the caller has one of that name. If that one has other
-/// rules, it needs `replace` (kConflict). Other errors are those of Listeners and of parse_nsp().
-core::Task<core::Result<SyncedPlaylist>> import_nsp(core::Listeners& listeners, core::Principal who,
+/// rules, it needs `replace` (kConflict). Other errors are those of Playlists and of parse_nsp().
+core::Task<core::Result<SyncedPlaylist>> import_nsp(core::Playlists& listeners, core::Principal who,
                                                     NspImport file, core::Deadline deadline);
 
 }  // namespace kadenza::rules::ingest

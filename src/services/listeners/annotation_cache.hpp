@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/stars_and_plays.hpp"
 #include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
 #include "services/listeners/annotation_parts.hpp"

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/stars_and_plays.hpp"
 #include "core/music_library.hpp"
 #include "services/listeners/store.hpp"
 
@@ -70,7 +70,8 @@ using Parts = std::map<std::string, std::shared_ptr<const Part>, std::less<>>;
 core::Task<core::Result<Part>> decode_part(std::string name, const Document& document,
                                            std::shared_ptr<const Part> earlier, core::MusicLibrary& library,
                                            core::Deadline deadline);
-/// The sum over all tally parts but `active`, which can then change without a new sum.
+/// Sums the play counts of all parts except `active`. Leaving out the part that is being written lets the
+/// caller reuse the sum after each new play.
 std::shared_ptr<const Part> play_totals(const Parts& parts, std::string_view active);
 std::shared_ptr<const CountedAnnotations> make_snapshot(const Parts& parts,
                                                         std::shared_ptr<const Part> totals,

@@ -7,7 +7,10 @@
 #include <string>
 #include <string_view>
 
-#include "core/listeners.hpp"
+#include "core/accounts.hpp"
+#include "core/clock.hpp"
+#include "core/error.hpp"
+#include "core/listeners/common.hpp"
 #include "services/listeners/store.hpp"
 
 /// How personal data is named and encoded in documents (docs/reference/formats/personal-data.md). Pure.

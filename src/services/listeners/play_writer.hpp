@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/stars_and_plays.hpp"
 #include "core/lru_cache.hpp"
 #include "services/listeners/annotation_cache.hpp"
 

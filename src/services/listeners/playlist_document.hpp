@@ -5,12 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/playlists.hpp"
 #include "listeners.pb.h"
 #include "services/listeners/song_table.hpp"
 #include "services/listeners/store.hpp"
 
-/// A playlist as a document. Pure.
+/// Reads and edits the document that stores one playlist (docs/reference/formats/personal-data.md). These
+/// functions do no I/O: the caller loads the document and its songs, checks permissions and stores the
+/// result.
 namespace kadenza::services::listeners {
 
 namespace v1 = kadenza::listeners::v1;
@@ -19,7 +21,7 @@ std::string playlist_document(const core::PlaylistId& id);
 void set_playlist_owner(Document& document, const core::Principal& who, core::WallTime now,
                         const NextStamp& next);
 
-/// Without what depends on the songs. None if the playlist does not exist.
+/// The summary without the totals, which playlist_entries() adds. None if the playlist does not exist.
 std::optional<v1::PlaylistSummary> playlist_header(const Document& document);
 /// Null unless it is a smart playlist, which has rules instead of songs.
 const std::string* playlist_rules(const Document& document);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/feature_level.hpp"
-#include "core/listeners.hpp"
+#include "core/listeners/playlists.hpp"
 #include "services/listeners/last_known_store.hpp"
 #include "services/listeners/playlist_document.hpp"
 

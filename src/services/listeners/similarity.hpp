@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/stars_and_plays.hpp"
 #include "core/random.hpp"
 
 /// How well a song fits a radio's seed songs. Pure.

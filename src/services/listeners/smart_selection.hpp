@@ -9,7 +9,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "core/listeners.hpp"
+#include "core/listeners/stars_and_plays.hpp"
 #include "rules/smart/rules.hpp"
 #include "services/listeners/song_columns.hpp"
 
