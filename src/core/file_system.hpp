@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+/// Identifies the file system under a path, so that callers can allow for network mounts and for file systems
+/// without permissions or change notifications. Nothing here fails: an unknown type is empty.
 namespace kadenza::core {
 
 struct FileSystem {

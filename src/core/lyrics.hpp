@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+/// Lyrics as a list of lines, with start times if the source has them. Parsing cannot fail: text without
+/// timestamps gives unsynchronised lyrics.
 namespace kadenza::core {
 
 inline constexpr std::size_t kLyricsBytesMax = std::size_t{256} * 1024;

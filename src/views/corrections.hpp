@@ -6,6 +6,8 @@
 
 #include "views/router.hpp"
 
+/// The REST routes that change songs through core::SongEditor, and helpers for other routes that need the
+/// editor. The editor checks who may change a song.
 namespace kadenza::views {
 
 /// Covers and audio are replicated before the answer; replication fails by itself when it stalls.
@@ -13,7 +15,7 @@ inline constexpr auto kCorrectionTimeout = std::chrono::minutes(30);
 
 /// Never null; kForbidden if the library is read-only.
 core::Result<core::SongEditor*> editor_of(Environment& environment);
-/// From the parameters `limit` and `cursor`; kInvalidArgument.
+/// Parses the query parameters `limit` and `cursor`. kInvalidArgument for a bad value.
 core::Result<core::PageRequest> cursor_page_of(const Request& request);
 
 /// Editing, removing and restoring songs and albums; lyrics; album loudness.

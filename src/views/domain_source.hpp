@@ -16,7 +16,8 @@
 
 namespace kadenza::views {
 
-/// The cluster's domain. Thread-safe.
+/// What the HTTP server needs of the cluster's domain: its URL and certificate, and the operations behind
+/// /api/v1/domain. A standalone node has none. Thread-safe.
 class DomainSource {
  public:
   virtual ~DomainSource() = default;

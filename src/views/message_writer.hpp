@@ -6,6 +6,8 @@
 #include "core/message.hpp"
 #include "views/json_writer.hpp"
 
+/// Writes a core::Message into a JSON response as English text, with the id and arguments from which clients
+/// translate it. The caller opens and closes the enclosing object.
 namespace kadenza::views {
 
 /// `detail`, and `message_id` and `message_args` if it has an id, as members of the open object.

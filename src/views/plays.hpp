@@ -10,7 +10,9 @@
 #include "views/environment.hpp"
 #include "views/request.hpp"
 
-/// What a client reports as it listens: stored, and forwarded to the user's scrobbling services.
+/// Records the plays and the current song that a client reports, for both REST and Subsonic. Reports go
+/// through core::Scrobbling if the node has it, so that they also reach the user's services. The request must
+/// be authenticated, and `environment.listeners` must be set.
 namespace kadenza::views {
 
 inline core::Task<core::Result<void>> record_plays(Environment& environment, const Request& request,

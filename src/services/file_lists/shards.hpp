@@ -10,7 +10,8 @@
 
 #include "services/listeners/store.hpp"
 
-/// A map that is spread over numbered documents, with an index document whose keys are their numbers.
+/// Helpers for a map that is too large for one document. Its entries are spread over numbered documents, the
+/// shards, and an index document has the shard numbers as its keys.
 namespace kadenza::services::file_lists {
 
 using Fields = std::map<std::string, std::optional<std::string>>;  ///< none: remove it
@@ -18,7 +19,8 @@ using Fields = std::map<std::string, std::optional<std::string>>;  ///< none: re
 /// Leaves room for entries to grow when their files are retagged.
 inline constexpr std::size_t kShardBytes = documents::kDocumentBytesMax / 4;
 
-/// Succeeds on a node that is cut off. Errors are those of the store.
+/// Sets and removes fields of one document atomically. If too few replicas answer, the write is accepted on
+/// this node alone. Errors are those of the store.
 core::Task<core::Result<void>> write_fields(listeners::Store& store, std::string name, Fields fields,
                                             core::Deadline deadline);
 std::uint32_t shard_count(const listeners::Document& index);

@@ -14,7 +14,8 @@
 
 namespace kadenza::services::listeners {
 
-/// The subjects of user_document(), except the months of plays.
+/// Every subject passed to user_document() to name a document, except the monthly parts of the play history.
+/// A new subject must be added, so that removing an account erases it and joining a cluster keeps it.
 std::set<std::string> fixed_subjects();
 
 /// Recognises the personal data of removed accounts in stored documents, which carry no names. It matches

@@ -26,7 +26,8 @@ class LastKnownStore {
 
   explicit LastKnownStore(Store& store) : store_(store) {}
 
-  /// An empty document only with proof that it was never written; kUnavailable if nothing is known of it.
+  /// Returns an empty document only if the replicas confirm that it was never written. kUnavailable if they
+  /// cannot confirm that and no earlier state is known.
   core::Task<core::Result<Known>> read(std::string name, core::Deadline deadline, core::Receipt receipt = {});
   /// Drops what is remembered of it.
   void forget(const std::string& name) { known_.erase(name); }

@@ -8,7 +8,8 @@
 
 namespace kadenza::services::listeners {
 
-/// The store of a standalone node. It writes what a replica would, so the node can start a cluster later.
+/// The Store of a standalone node. Reads are always complete, and deadlines are ignored. It writes the same
+/// format as a replica, so the node can start a cluster later.
 class LocalStore final : public Store {
  public:
   /// The references outlive it. `writer` is random and new at every start.

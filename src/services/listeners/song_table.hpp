@@ -9,7 +9,8 @@
 
 namespace kadenza::services::listeners {
 
-/// The songs that one operation needs, each looked up once. One owner; `library` outlives it.
+/// Caches library lookups for one operation, so that each song is looked up once. Call load() or require()
+/// before find(). Not thread-safe; `library` must outlive it.
 class SongTable {
  public:
   explicit SongTable(core::MusicLibrary& library) : library_(library) {}

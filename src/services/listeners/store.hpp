@@ -17,13 +17,15 @@ namespace kadenza::services::listeners {
 using documents::Document;
 using documents::NextStamp;
 
-/// Documents by name, on this node alone or replicated. Thread-safe; calls resume on their caller's executor.
+/// Reads and edits documents by name, and hides from its callers whether they are replicated. A standalone
+/// node uses LocalStore and a cluster member ReplicatedStore. Thread-safe; calls resume on their caller's
+/// executor.
 class Store {
  public:
   struct Read {
     Document document;     ///< empty if it was never written
     bool complete = true;  ///< false: acknowledged changes may be missing
-    bool partial = false;  ///< not even an earlier state is known: it has only writes that were made blind
+    bool partial = false;  ///< no earlier state is known; it holds at most the writes made without one
   };
   /// What an edit uses when too few replicas answer.
   struct Fallback {
@@ -53,7 +55,8 @@ class Store {
   virtual core::Task<bool> back_up(std::string /*name*/, core::Deadline /*deadline*/) { co_return false; }
 };
 
-/// Stands in for a kNotFound or an empty list that has no proof.
+/// The error to return instead of kNotFound or an empty list when too few replicas answered to be sure that
+/// the data does not exist.
 inline std::unexpected<core::Error> unproven() {
   return core::fail(core::Errc::kUnavailable,
                     core::message("personal_data_unavailable",

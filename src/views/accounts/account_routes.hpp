@@ -5,6 +5,7 @@
 
 #include "views/router.hpp"
 
+/// The REST routes that manage accounts. Each function returns a part of the server's route table.
 namespace kadenza::views {
 
 /// Users, their passwords, sessions and app passwords.

@@ -14,7 +14,8 @@
 #include "views/problem.hpp"
 #include "views/router.hpp"
 
-/// Shared by the account handlers.
+/// Request parsing and response writing shared by the account handlers. A handler returns a Result, and
+/// handle() turns its error into a problem response.
 namespace kadenza::views::accounts {
 
 using Outcome = core::Task<core::Result<Response>>;

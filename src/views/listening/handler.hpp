@@ -14,7 +14,9 @@
 #include "views/json_writer.hpp"
 #include "views/router.hpp"
 
-/// What the handlers of this folder have in common.
+/// Request parsing and response writing shared by the REST handlers of personal data. A handler is an
+/// Operation, wrapped in handle() for the route table. Bodies and query slots hold a permit from the server's
+/// budgets until they are destroyed.
 namespace kadenza::views::listening {
 
 using core::JsonInput;
@@ -51,7 +53,7 @@ struct JsonBody {
 core::Task<core::Result<JsonBody>> read_members(Environment& environment, Request& request,
                                                 std::span<const std::string_view> known);
 
-/// Positional; none for songs that the library lacks.
+/// One result per id, in the same order; none for a song that the library lacks.
 core::Task<core::Result<std::vector<std::optional<core::Song>>>> look_up(Environment& environment,
                                                                          std::vector<core::SongId> ids);
 

@@ -6,7 +6,8 @@
 
 namespace kadenza::views::listening {
 
-/// For one request, on this node's library and its folders.
+/// Makes the matcher that finds imported tracks in this node's library and its folders. Use it for one
+/// request only.
 rules::importing::Matcher song_matcher(Environment& environment);
 
 }  // namespace kadenza::views::listening

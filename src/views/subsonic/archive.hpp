@@ -6,7 +6,8 @@
 
 namespace kadenza::views::subsonic {
 
-/// Sets `call.binary` to a ZIP file with the originals of an album or playlist.
+/// Sets `call.binary` to a streamed ZIP file with the original files of an album or playlist. The response
+/// has no length and supports no ranges. kNotFound for an artist.
 Outcome send_archive(Call& call, core::ItemRef item);
 
 }  // namespace kadenza::views::subsonic

@@ -8,6 +8,8 @@
 #include "core/users.hpp"
 #include "views/subsonic/parameters.hpp"
 
+/// Extracts the credentials from a Subsonic request, and defines the protocol's error codes. authenticate()
+/// verifies the credentials.
 namespace kadenza::views::subsonic {
 
 /// The values are those of the protocol.

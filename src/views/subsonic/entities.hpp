@@ -10,6 +10,8 @@
 #include "core/song.hpp"
 #include "views/subsonic/call.hpp"
 
+/// Writes songs, albums and artists into a Subsonic response, so that all endpoints give them the same
+/// fields. Call load_covers() before writing artists or playlists.
 namespace kadenza::views::subsonic {
 
 /// Albums and artists have one shape in the endpoints that browse by tag, and another in those by folder.

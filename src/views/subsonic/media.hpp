@@ -7,9 +7,11 @@
 #include "core/transcoder.hpp"
 #include "views/subsonic/call.hpp"
 
+/// Helpers for the Subsonic endpoints that send audio or describe how it will be sent.
 namespace kadenza::views::subsonic {
 
-/// What `stream` makes of a format that phones and browsers cannot play; null for all others.
+/// The encoding that `stream` uses by default if phones and browsers cannot play the song's format; otherwise
+/// null.
 const core::Encoding* default_encoding(const Call& call, const core::Song& song);
 
 /// Sets `call.binary` to the file as it was uploaded, or to the requested range of it.
