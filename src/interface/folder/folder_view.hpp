@@ -13,7 +13,7 @@ namespace kadenza::interface {
 void print_folder_list(Console& console, const boost::json::value& answer);
 void print_scan_result(Console& console, const boost::json::value& folder);
 void print_folder_status(Console& console, const boost::json::value& folder);
-/// What will leave this host.
+/// Prints what a backup of the folder will copy to other nodes.
 void print_backup_scope(Console& console, const boost::json::value& folder);
 /// One line for an entry of `folder.files`.
 void print_folder_file(Console& console, const boost::json::value& file);

@@ -14,7 +14,7 @@
 /// Requests for personal data, and reading their answers.
 namespace kadenza::interface {
 
-/// The body of a GET. Errors carry the server's sentence.
+/// The body of a GET. Errors carry the server's message.
 core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std::string target);
 /// `timeout` is for the answer to begin; 0: the client's.
 core::Task<core::Result<boost::json::value>> post_body(
