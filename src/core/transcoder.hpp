@@ -67,7 +67,7 @@ struct TranscodeRequest {
 class CachedTranscode : public AudioStream {
  public:
   virtual std::uint64_t size() const = 0;
-  /// Of the encoded bytes, since two nodes may encode differently.
+  /// The hash of the encoded bytes, since two nodes may encode the same song differently.
   virtual const Digest& digest() const = 0;
   /// Restricts the stream to a range inside size(). Call it before the first read.
   virtual void select(ByteRange range) = 0;

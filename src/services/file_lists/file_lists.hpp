@@ -79,7 +79,7 @@ class FileList {
   bool is_saved(const std::string& path, std::uint32_t shard) const {
     return shard != saving_ && (unsaved_.empty() || !unsaved_.contains({shard, path}));
   }
-  /// What fails stays unsaved.
+  /// Writes the pending changes. Those that cannot be written remain pending.
   core::Task<core::Result<void>> save(core::Deadline deadline);
 
  private:

@@ -15,7 +15,7 @@ namespace kadenza::services::listeners {
 
 /// Empty if unknown.
 std::string entry_author(const Document& playlist, crdt::Stamp entry);
-/// For the entries that the current edit has added.
+/// Records the authors of the entries that the current edit has added.
 void set_entry_authors(Document& playlist, const std::map<crdt::Stamp, std::string>& authors,
                        const NextStamp& next);
 

@@ -36,7 +36,7 @@ class Eraser {
   };
   explicit Eraser(Parts parts);
 
-  /// For every document that is about to be stored. Thread-safe.
+  /// Erases removed accounts' data from `document`. Call it before storing any document. Thread-safe.
   void filter(const core::DocumentId& id, documents::Document& document) const;
 
   /// Sweeps at the start and after each removal, until it is cancelled. One at a time.

@@ -33,7 +33,7 @@ core::Task<core::Result<core::AlbumDetail>> find_album(const Call& call, core::A
 core::Task<core::Result<core::ArtistDetail>> find_artist(const Call& call, core::ArtistId id);
 
 using SongsById = std::unordered_map<core::SongId, core::Song>;
-/// Without those that the library lacks.
+/// Looks up songs by id, and omits those that the library lacks.
 core::Task<core::Result<SongsById>> find_songs(const Call& call, std::vector<core::SongId> ids);
 
 // The request's `page` is ignored.
