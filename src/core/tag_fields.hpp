@@ -15,8 +15,8 @@
 #include "core/feature_level.hpp"
 #include "core/song.hpp"
 
-/// The table of the fields of Tags, which drives every codec. A new field is a member of Tags, a row of the
-/// table and a line in song.proto. Pure functions.
+/// The table of the fields of Tags. It drives the tag reader, the codecs, the REST API, corrections, export,
+/// search and smart playlists; CONTRIBUTING.md has the steps for adding a field. Pure functions.
 namespace kadenza::core {
 
 using TagValues = std::map<std::string, std::string, std::less<>>;
@@ -30,13 +30,17 @@ struct TagField {
   static constexpr Traits kName = 1U;  ///< language, which may be in a legacy encoding
   static constexpr Traits kSingle =
       2U;  ///< of several values in a file the first counts; else they are joined
-  static constexpr Traits kSearched = 4U;  ///< found by search, besides title, artist and album
-  static constexpr Traits kArtists = 8U;   ///< a list of artists, each of whom has an id
-  static constexpr Traits kDate = 16U;     ///< a text for which is_tag_date() holds
+  static constexpr Traits kSearched = 4U;    ///< found by search, besides title, artist and album
+  static constexpr Traits kArtists = 8U;     ///< a list of artists, each of whom has an id
+  static constexpr Traits kDate = 16U;       ///< a text for which is_tag_date() holds
+  static constexpr Traits kPerTrack = 32U;   ///< cannot be edited for a whole album
+  static constexpr Traits kInherited = 64U;  ///< the tracks of a CUE image inherit it from the image
 
-  constexpr TagField(std::string_view field_name, Member tags_member, int proto_number, FeatureLevel since,
-                     Traits field_traits = 0, std::string_view keys = {})
+  constexpr TagField(std::string_view field_name, std::string_view name_in_rules, Member tags_member,
+                     int proto_number, FeatureLevel since, Traits field_traits = 0,
+                     std::string_view keys = {})
       : name(field_name),
+        rule_name(name_in_rules),
         member(tags_member),
         type(static_cast<Type>(tags_member.index())),
         number(proto_number),
@@ -45,6 +49,8 @@ struct TagField {
         file_keys(keys) {}
 
   std::string_view name;  ///< in the REST API and in stored amendments: never rename one
+  /// In smart playlists: Navidrome's name, in lower case. Also stored. Empty if rules cannot test the field.
+  std::string_view rule_name;
   Member member;
   Type type;
   int number;          ///< in the protobuf message Song

@@ -2,7 +2,6 @@
 #include "views/corrections.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include <fmt/format.h>
 
@@ -22,9 +21,6 @@ using Change = decltype(Correction::change);
 using ChangeReader = core::Task<core::Result<Change>> (*)(Request&);
 
 constexpr std::size_t kTagEditBytesMax = std::size_t{64} * 1024;
-constexpr auto kPerTrackFields =
-    std::to_array<std::string_view>({"track", "title_sort", "title_qualifier", "isrc",
-                                     "musicbrainz_recording", "bpm", "track_gain_db", "track_peak"});
 
 std::optional<std::string> tag_text(const boost::json::value& value) {
   if (!value.is_string() || value.get_string().size() > core::kTagTextBytesMax) return std::nullopt;
@@ -87,7 +83,7 @@ core::Task<core::Result<Change>> read_tag_edits(Request& request) {
     if (OfAlbum && name == "title") name = "album";
     if (OfAlbum && name == "sort_title") name = "album_sort";
     const auto* field = core::find_tag_field(name);
-    if (field == nullptr || (OfAlbum && std::ranges::find(kPerTrackFields, name) != kPerTrackFields.end())) {
+    if (field == nullptr || (OfAlbum && field->is(core::TagField::kPerTrack))) {
       co_return core::fail(
           core::Errc::kInvalidArgument,
           core::message("tag_not_editable", "\"{}\" is not a tag that can be edited here.", name));

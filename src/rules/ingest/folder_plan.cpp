@@ -33,12 +33,8 @@ core::Tags completed(core::Tags tags, const core::Tags& from) {
 /// The tags of a CUE image that apply to all its tracks.
 core::Tags album_tags(const core::Tags& image) {
   core::Tags tags;
-  for (const std::string_view name :
-       {"artist", "album", "album_artist", "disc", "disc_total", "year", "genres", "compilation",
-        "album_sort", "disc_subtitle", "musicbrainz_release", "album_artists", "album_version",
-        "original_date", "conductors"}) {
-    const core::TagField* field = core::find_tag_field(name);
-    field->set(tags, field->get(image));
+  for (const core::TagField& field : core::tag_fields()) {
+    if (field.is(core::TagField::kInherited)) field.set(tags, field.get(image));
   }
   return tags;
 }

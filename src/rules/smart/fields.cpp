@@ -2,9 +2,11 @@
 #include "rules/smart/fields.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <limits>
+#include <optional>
+#include <utility>
+#include <variant>
 
 #include "core/accounts.hpp"
 #include "core/date_added.hpp"
@@ -20,35 +22,51 @@ using Part = Field::Part;
 
 constexpr double kNotGiven = std::numeric_limits<double>::quiet_NaN();
 
-constexpr Field text_field(std::string_view name, Texts (*texts)(const core::Song&)) {
-  return {name, Type::kText, Source::kSong, texts};
+Field text_field(std::string_view name, Field::TextsOf texts) {
+  return {name, Type::kText, Source::kSong, std::move(texts)};
 }
 
-constexpr Field number_field(std::string_view name, double (*number)(const core::Song&),
-                             Type type = Type::kNumber, Source source = Source::kSong) {
-  return {name, type, source, nullptr, number};
+Field number_field(std::string_view name, Field::NumberOf number, Type type = Type::kNumber,
+                   Source source = Source::kSong) {
+  return {name, type, source, nullptr, std::move(number)};
 }
 
-constexpr Field annotation_field(std::string_view name, Source source, Part part) {
+Field annotation_field(std::string_view name, Source source, Part part) {
   const bool dated = part == Part::kDateLoved || part == Part::kLastPlayed;
   const Type type = part == Part::kLoved ? Type::kFlag : dated ? Type::kDate : Type::kNumber;
   return {name, type, source, nullptr, nullptr, part};
 }
 
-template <auto Member>
-Texts text_tag(const core::Song& song) {
-  return Texts{song.tags.*Member};
-}
+/// Makes the field for a tag from the type of its member.
+struct FieldOfTag {
+  const core::TagField& tag;
 
-template <auto Member>
-double number_tag(const core::Song& song) {
-  return song.tags.*Member;
-}
-
-template <auto Member>
-double gain_tag(const core::Song& song) {
-  return (song.tags.replay_gain.*Member).value_or(kNotGiven);
-}
+  Field operator()(std::string core::Tags::*member) const {
+    if (tag.is(core::TagField::kDate)) {
+      return number_field(
+          tag.rule_name, [member](const core::Song& song) { return date_value(song.tags.*member); },
+          Type::kDate);
+    }
+    return text_field(tag.rule_name, [member](const core::Song& song) { return Texts{song.tags.*member}; });
+  }
+  Field operator()(Texts core::Tags::*member) const {
+    return text_field(tag.rule_name, [member](const core::Song& song) { return song.tags.*member; });
+  }
+  Field operator()(std::uint16_t core::Tags::*member) const {
+    return number_field(tag.rule_name,
+                        [member](const core::Song& song) -> double { return song.tags.*member; });
+  }
+  Field operator()(std::optional<double> core::ReplayGain::*member) const {
+    return number_field(tag.rule_name, [member](const core::Song& song) {
+      return (song.tags.replay_gain.*member).value_or(kNotGiven);
+    });
+  }
+  Field operator()(bool core::Tags::*member) const {
+    return number_field(
+        tag.rule_name, [member](const core::Song& song) { return song.tags.*member ? 1.0 : 0.0; },
+        Type::kFlag);
+  }
+};
 
 template <auto Member>
 double audio_property(const core::Song& song) {
@@ -70,7 +88,7 @@ Texts performers_of(const core::Song& song) {
   return names;
 }
 
-/// The tag joins them.
+/// The tag holds the ids of all artists, separated by semicolons.
 Texts artist_ids_of(const core::Song& song) {
   Texts ids(1);
   for (const char c : song.tags.musicbrainz_artist) {
@@ -99,110 +117,97 @@ Texts owner_of(const core::Song& song) {
   return {song.owner};
 }
 
-constexpr auto kSmartFields = std::to_array<Field>({
-    text_field("title", text_tag<&core::Tags::title>),
-    text_field("artist",
-               [](const core::Song& song) { return with_each(song.tags.artist, song.tags.artists); }),
-    text_field("album", text_tag<&core::Tags::album>),
-    text_field(
-        "albumartist",
-        [](const core::Song& song) { return with_each(song.tags.listed_artist(), song.tags.album_artists); }),
-    text_field("genre", text_tag<&core::Tags::genres>),
-    text_field("composer", text_tag<&core::Tags::composers>),
-    text_field("conductor", text_tag<&core::Tags::conductors>),
-    text_field("performer", performers_of),
-    text_field("work", text_tag<&core::Tags::work>),
-    text_field("comment", text_tag<&core::Tags::comment>),
-    text_field("albumversion", text_tag<&core::Tags::album_version>),
-    text_field("albumcomment", text_tag<&core::Tags::album_version>),
-    text_field("discsubtitle", text_tag<&core::Tags::disc_subtitle>),
-    text_field("isrc", text_tag<&core::Tags::isrc>),
-    text_field("sorttitle", text_tag<&core::Tags::title_sort>),
-    text_field("sortartist", text_tag<&core::Tags::artist_sort>),
-    text_field("sortalbum", text_tag<&core::Tags::album_sort>),
-    text_field("sortalbumartist", text_tag<&core::Tags::album_artist_sort>),
-    text_field("mbz_recording_id", text_tag<&core::Tags::musicbrainz_recording>),
-    text_field("mbz_album_id", text_tag<&core::Tags::musicbrainz_release>),
-    text_field("mbz_artist_id", artist_ids_of),
-    text_field("mbz_album_artist_id", text_tag<&core::Tags::musicbrainz_album_artist>),
-    text_field("filetype",
-               [](const core::Song& song) {
-                 return Texts{std::string(core::file_extension(song.properties.format))};
-               }),
-    text_field(
-        "codec",
-        [](const core::Song& song) { return Texts{std::string(core::to_string(song.properties.format))}; }),
-    text_field("addedby",
-               [](const core::Song& song) { return Texts{std::string(core::account_name_of(song.owner))}; }),
-    {"addedbyme", Type::kFlag, Source::kAddedByOwner, owner_of},
-
-    number_field("year", number_tag<&core::Tags::year>),
-    number_field(
-        "originalyear",
-        [](const core::Song& song) -> double { return core::year_of_tag_date(song.tags.original_date); }),
-    number_field(
-        "originaldate", [](const core::Song& song) { return date_value(song.tags.original_date); },
-        Type::kDate),
-    number_field("tracknumber", number_tag<&core::Tags::track>),
-    number_field("tracktotal", number_tag<&core::Tags::track_total>),
-    number_field("discnumber", number_tag<&core::Tags::disc>),
-    number_field("disctotal", number_tag<&core::Tags::disc_total>),
-    number_field("bpm", number_tag<&core::Tags::bpm>),
-    number_field("compilation", number_tag<&core::Tags::compilation>, Type::kFlag),
-    number_field(
-        "hascoverart", [](const core::Song& song) -> double { return song.cover.has_value(); }, Type::kFlag),
-    number_field(
-        "lyrics", [](const core::Song& song) -> double { return song.lyrics.has_value(); }, Type::kFlag),
-    number_field(
-        "missing", [](const core::Song& song) -> double { return song.missing; }, Type::kFlag),
-    number_field("dateadded", date_added_of, Type::kDate),
-    number_field("size", bytes_of),
-    number_field("duration", seconds_of),
-    number_field("bitrate",
-                 [](const core::Song& song) -> double {
-                   const std::uint32_t kilobits = (song.properties.bit_rate + 500) / 1000;
-                   return kilobits;
+/// The fields of a song that are more than the plain value of a tag. They override a tag of the same rule
+/// name.
+std::vector<Field> computed_fields() {
+  return {
+      text_field("artist",
+                 [](const core::Song& song) { return with_each(song.tags.artist, song.tags.artists); }),
+      text_field("albumartist",
+                 [](const core::Song& song) {
+                   return with_each(song.tags.listed_artist(), song.tags.album_artists);
                  }),
-    number_field("bitdepth", audio_property<&core::AudioProperties::bits_per_sample>),
-    number_field("samplerate", audio_property<&core::AudioProperties::sample_rate>),
-    number_field("channels", audio_property<&core::AudioProperties::channels>),
-    number_field("rgtrackgain", gain_tag<&core::ReplayGain::track_gain>),
-    number_field("rgtrackpeak", gain_tag<&core::ReplayGain::track_peak>),
-    number_field("rgalbumgain", gain_tag<&core::ReplayGain::album_gain>),
-    number_field("rgalbumpeak", gain_tag<&core::ReplayGain::album_peak>),
+      text_field("performer", performers_of),
+      text_field("albumcomment", [](const core::Song& song) { return Texts{song.tags.album_version}; }),
+      text_field("mbz_artist_id", artist_ids_of),
+      text_field("filetype",
+                 [](const core::Song& song) {
+                   return Texts{std::string(core::file_extension(song.properties.format))};
+                 }),
+      text_field(
+          "codec",
+          [](const core::Song& song) { return Texts{std::string(core::to_string(song.properties.format))}; }),
+      text_field(
+          "addedby",
+          [](const core::Song& song) { return Texts{std::string(core::account_name_of(song.owner))}; }),
+      {"addedbyme", Type::kFlag, Source::kAddedByOwner, owner_of},
 
-    number_field("albumdateadded", date_added_of, Type::kDate, Source::kAlbumLowest),
-    number_field("albumduration", seconds_of, Type::kNumber, Source::kAlbumSum),
-    number_field("albumsize", bytes_of, Type::kNumber, Source::kAlbumSum),
-    number_field(
-        "albumsongcount", [](const core::Song&) { return 1.0; }, Type::kNumber, Source::kAlbumSum),
+      number_field(
+          "originalyear",
+          [](const core::Song& song) -> double { return core::year_of_tag_date(song.tags.original_date); }),
+      number_field(
+          "hascoverart", [](const core::Song& song) -> double { return song.cover.has_value(); },
+          Type::kFlag),
+      number_field(
+          "lyrics", [](const core::Song& song) -> double { return song.lyrics.has_value(); }, Type::kFlag),
+      number_field(
+          "missing", [](const core::Song& song) -> double { return song.missing; }, Type::kFlag),
+      number_field("dateadded", date_added_of, Type::kDate),
+      number_field("size", bytes_of),
+      number_field("duration", seconds_of),
+      number_field("bitrate",
+                   [](const core::Song& song) -> double {
+                     const std::uint32_t kilobits = (song.properties.bit_rate + 500) / 1000;
+                     return kilobits;
+                   }),
+      number_field("bitdepth", audio_property<&core::AudioProperties::bits_per_sample>),
+      number_field("samplerate", audio_property<&core::AudioProperties::sample_rate>),
+      number_field("channels", audio_property<&core::AudioProperties::channels>),
+  };
+}
 
-    annotation_field("loved", Source::kSongAnnotation, Part::kLoved),
-    annotation_field("dateloved", Source::kSongAnnotation, Part::kDateLoved),
-    annotation_field("rating", Source::kSongAnnotation, Part::kRating),
-    annotation_field("playcount", Source::kSongAnnotation, Part::kPlayCount),
-    annotation_field("lastplayed", Source::kSongAnnotation, Part::kLastPlayed),
-    annotation_field("albumloved", Source::kAlbumAnnotation, Part::kLoved),
-    annotation_field("albumdateloved", Source::kAlbumAnnotation, Part::kDateLoved),
-    annotation_field("albumrating", Source::kAlbumAnnotation, Part::kRating),
-    annotation_field("albumplaycount", Source::kAlbumAnnotation, Part::kPlayCount),
-    annotation_field("albumlastplayed", Source::kAlbumAnnotation, Part::kLastPlayed),
-    annotation_field("artistloved", Source::kArtistAnnotation, Part::kLoved),
-    annotation_field("artistdateloved", Source::kArtistAnnotation, Part::kDateLoved),
-    annotation_field("artistrating", Source::kArtistAnnotation, Part::kRating),
-    annotation_field("artistplaycount", Source::kArtistAnnotation, Part::kPlayCount),
-    annotation_field("artistlastplayed", Source::kArtistAnnotation, Part::kLastPlayed),
-});
+std::vector<Field> album_and_annotation_fields() {
+  return {
+      number_field("albumdateadded", date_added_of, Type::kDate, Source::kAlbumLowest),
+      number_field("albumduration", seconds_of, Type::kNumber, Source::kAlbumSum),
+      number_field("albumsize", bytes_of, Type::kNumber, Source::kAlbumSum),
+      number_field(
+          "albumsongcount", [](const core::Song&) { return 1.0; }, Type::kNumber, Source::kAlbumSum),
+
+      annotation_field("loved", Source::kSongAnnotation, Part::kLoved),
+      annotation_field("dateloved", Source::kSongAnnotation, Part::kDateLoved),
+      annotation_field("rating", Source::kSongAnnotation, Part::kRating),
+      annotation_field("playcount", Source::kSongAnnotation, Part::kPlayCount),
+      annotation_field("lastplayed", Source::kSongAnnotation, Part::kLastPlayed),
+      annotation_field("albumloved", Source::kAlbumAnnotation, Part::kLoved),
+      annotation_field("albumdateloved", Source::kAlbumAnnotation, Part::kDateLoved),
+      annotation_field("albumrating", Source::kAlbumAnnotation, Part::kRating),
+      annotation_field("albumplaycount", Source::kAlbumAnnotation, Part::kPlayCount),
+      annotation_field("albumlastplayed", Source::kAlbumAnnotation, Part::kLastPlayed),
+      annotation_field("artistloved", Source::kArtistAnnotation, Part::kLoved),
+      annotation_field("artistdateloved", Source::kArtistAnnotation, Part::kDateLoved),
+      annotation_field("artistrating", Source::kArtistAnnotation, Part::kRating),
+      annotation_field("artistplaycount", Source::kArtistAnnotation, Part::kPlayCount),
+      annotation_field("artistlastplayed", Source::kArtistAnnotation, Part::kLastPlayed),
+  };
+}
+
+std::vector<Field> all_fields() {
+  auto all = computed_fields();
+  for (auto& field : album_and_annotation_fields()) all.push_back(std::move(field));
+  for (const auto& tag : core::tag_fields()) {
+    if (!tag.rule_name.empty() && std::ranges::find(all, tag.rule_name, &Field::name) == all.end())
+      all.push_back(std::visit(FieldOfTag{tag}, tag.member));
+  }
+  return all;
+}
 
 }  // namespace
 
-std::span<const Field> fields() {
-  return kSmartFields;
-}
-
 const Field* find_field(std::string_view name) {
-  const auto* found = std::ranges::find(kSmartFields, name, &Field::name);
-  return found == kSmartFields.end() ? nullptr : found;
+  static const std::vector<Field> kFields = all_fields();
+  const auto found = std::ranges::find(kFields, name, &Field::name);
+  return found == kFields.end() ? nullptr : &*found;
 }
 
 double date_value(std::string_view text) {

@@ -2,24 +2,26 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/song.hpp"
 
-/// What the rules of a smart playlist can test and sort by (docs/reference/smart-playlist-rules.md). Pure.
+/// The fields that a smart playlist can test and sort by (docs/reference/smart-playlist-rules.md): the tags
+/// of core/tag_fields.hpp, audio properties, album totals and the owner's listening data. Fields are
+/// immutable and live as long as the program, so their addresses identify them. Thread-safe.
 namespace kadenza::rules::smart {
 
-/// Every field that is no text has a number: a date in milliseconds since 1970, a flag 0 or 1. NaN is
-/// "never" or "not given", and compares with nothing.
+/// Dates and flags are read as numbers: milliseconds since 1970, and 0 or 1. NaN means "never" or "not
+/// given", and fails every comparison.
 struct Field {
   enum class Type : std::uint8_t { kText, kNumber, kDate, kFlag };
   enum class Source : std::uint8_t {
     kSong,         ///< `texts` or `number` of the song
-    kAlbumSum,     ///< of `number` over the songs of its album
-    kAlbumLowest,  ///< likewise
+    kAlbumSum,     ///< the sum of `number` over the songs of its album
+    kAlbumLowest,  ///< the minimum of `number` over the songs of its album
     kAddedByOwner,
     kSongAnnotation,  ///< `part` of what the playlist's owner has done with the song
     kAlbumAnnotation,
@@ -27,18 +29,19 @@ struct Field {
   };
   enum class Part : std::uint8_t { kLoved, kDateLoved, kRating, kPlayCount, kLastPlayed };
   using Texts = std::vector<std::string>;
+  using TextsOf = std::function<Texts(const core::Song&)>;
+  using NumberOf = std::function<double(const core::Song&)>;
 
   std::string_view name;  ///< Navidrome's, in lower case. Stored: never rename one.
   Type type = Type::kText;
   Source source = Source::kSong;
-  Texts (*texts)(const core::Song&) = nullptr;
-  double (*number)(const core::Song&) = nullptr;
+  TextsOf texts = nullptr;
+  NumberOf number = nullptr;
   Part part = Part::kLoved;
 
   bool is_annotation() const { return source >= Source::kSongAnnotation; }
 };
 
-std::span<const Field> fields();
 /// Null for an unknown name. `name` is in lower case.
 const Field* find_field(std::string_view name);
 

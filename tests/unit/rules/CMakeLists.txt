@@ -12,5 +12,6 @@ add_dependencies(import_merge_test kadenza-media)
 kadenza_test(ingest_test SANITIZED
   SOURCES ingest/cue_sheet_test.cpp ingest/encoding_test.cpp ingest/ignore_rules_test.cpp ingest/recordings_test.cpp
     scanning/directory_reader_test.cpp scanning/playlist_paths_test.cpp scanning/playlist_queue_test.cpp
-  LINK kadenza_rules_ingest kadenza_rules_scanning fmt)
+    smart/fields_test.cpp
+  LINK kadenza_rules_smart kadenza_rules_ingest kadenza_rules_scanning fmt)
 target_include_directories(ingest_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)

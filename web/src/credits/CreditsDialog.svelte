@@ -3,13 +3,14 @@
 <script lang="ts">
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { tagsWhere } from '../tag_fields';
   import Dialog from '../ui/Dialog.svelte';
   import { closeDialog } from '../ui/dialogs.svelte';
   import { nameIn, sharedCredits } from './credits';
 
   let { song }: { song: Song } = $props();
 
-  const searchable = ['work', 'composers', 'conductors', 'performers'];
+  const searchable = tagsWhere(({ linked }) => linked);
 </script>
 
 <Dialog title={song.title}>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What the tags say about a song beyond its title, artist and album. Pure.
 import type { Album, Song } from '../api/types';
+import { tagsIn } from '../tag_fields';
 
-const fields = ['work', 'composers', 'conductors', 'performers', 'album_version', 'original_date', 'comment'] as const;
+const fields = tagsIn('credits');
 
 export interface Credit {
   field: (typeof fields)[number];

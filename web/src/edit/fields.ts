@@ -1,28 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The form for tags, and the changes that it makes. Pure.
 import type { TagChanges } from '../api/corrections';
+import { tagsIn, tagsWhere } from '../tag_fields';
 
-const lists = ['genres', 'composers', 'artists', 'album_artists', 'conductors', 'performers'];
-export const numbers = ['track', 'disc', 'year'];
-export const songFields = [
-  'title',
-  'artist',
-  'artists',
-  'album',
-  'album_artist',
-  'album_artists',
-  'track',
-  'disc',
-  'year',
-  'genres',
-  'composers',
-  'conductors',
-  'performers',
-  'work',
-  'original_date',
-  'comment',
-] as const;
-export const albumFields = ['title', 'artist', 'year', 'original_date', 'genres'] as const;
+const lists = tagsWhere(({ type }) => type === 'list');
+export const numbers = tagsWhere(({ type }) => type === 'number');
+export const songFields = tagsIn('songForm');
+export const albumFields = tagsIn('albumForm');
 
 export type Form = Record<string, string>;
 

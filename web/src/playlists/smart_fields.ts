@@ -2,6 +2,7 @@
 // The fields of src/rules/smart/fields.cpp, and the operators that the editor offers for them.
 import type { Messages } from '../i18n/en';
 import { t } from '../i18n/index.svelte';
+import { tagFields } from '../tag_fields';
 
 export type FieldType = 'text' | 'number' | 'date' | 'flag' | 'playlist';
 
@@ -17,16 +18,17 @@ const prefixed = (prefix: string, fields: Record<string, FieldType>) =>
   Object.fromEntries(Object.entries(fields).map(([name, type]) => [prefix + name, type]));
 const typed = (type: FieldType, names: string) => Object.fromEntries(names.split(' ').map((name) => [name, type]));
 
+function tagRules(group: 'tags' | 'technical'): Record<string, FieldType> {
+  const rules: Record<string, FieldType> = {};
+  for (const { rule, type, technical } of tagFields) {
+    if (rule && group === (technical ? 'technical' : 'tags')) rules[rule] = type === 'list' ? 'text' : type;
+  }
+  return rules;
+}
+
 /** `playlist` stands for the operators inPlaylist and notInPlaylist, which have no field. */
 export const fieldGroups = {
-  tags: {
-    ...typed('text', 'title artist album albumartist genre'),
-    ...typed('number', 'year originalyear'),
-    originaldate: 'date',
-    ...typed('text', 'composer conductor performer work comment albumversion'),
-    ...typed('number', 'tracknumber discnumber bpm'),
-    ...typed('flag', 'compilation hascoverart lyrics'),
-  },
+  tags: { ...tagRules('tags'), hascoverart: 'flag', lyrics: 'flag' },
   personal: { ...personal, playlist: 'playlist' },
   library: {
     dateadded: 'date',
@@ -38,11 +40,7 @@ export const fieldGroups = {
   },
   album: prefixed('album', { ...personal, ...totals }),
   artist: prefixed('artist', personal),
-  technical: {
-    ...typed('text', 'codec isrc discsubtitle albumcomment sorttitle sortartist sortalbum sortalbumartist'),
-    ...typed('text', 'mbz_recording_id mbz_album_id mbz_artist_id mbz_album_artist_id'),
-    ...typed('number', 'tracktotal disctotal rgtrackgain rgtrackpeak rgalbumgain rgalbumpeak'),
-  },
+  technical: { codec: 'text', ...tagRules('technical') },
 } satisfies Record<string, Record<string, FieldType>>;
 export type FieldGroup = keyof typeof fieldGroups;
 

@@ -6,12 +6,15 @@ import { expect, it, vi } from 'vitest';
 import { messages } from '../../src/i18n/en';
 import { fieldGroups, fieldLabel, type FieldGroup } from '../../src/playlists/smart_fields';
 import { changed, fromDraft, newCondition, templates, toDraft } from '../../src/playlists/smart_rules';
+import { tagFields } from '../../src/tag_fields';
 
 vi.mock('../../src/i18n/index.svelte', () => ({ t: (key: keyof typeof messages) => messages[key] }));
 
 it('the editor offers and names every field of the node', () => {
   const source = readFileSync(new URL('../../../src/rules/smart/fields.cpp', import.meta.url), 'utf8');
-  const known = [...source.matchAll(/(?:_field\(\s*|^ {4}\{)"(\w+)"/gm)].map((match) => match[1]);
+  const computed = [...source.matchAll(/(?:_field\(\s*|^ +\{)"(\w+)"/gm)].map((match) => match[1]);
+  // tag_fields.test.ts compares the named rows with the node's table.
+  const known = new Set([...computed, ...tagFields.flatMap(({ name, rule }) => (name && rule ? [rule] : []))]);
   const offered = Object.entries(fieldGroups).flatMap(([group, fields]) =>
     Object.keys(fields).map((field) => ({ field, label: `${fieldLabel(group as FieldGroup, field)}` })),
   );
