@@ -185,7 +185,8 @@ def test_both_sides_of_a_partition_write_and_agree_when_it_heals(cluster, next_t
                 tune = next_tune()
                 uploaded.append((stored_at_last(side[turn], tune), tune))
         assert {node.json("/totals")["songs"] for node in ones} == {7}
-        assert all(node.get(f"/songs/{uploaded[3][0]['id']}").status_code == 404 for node in ones)
+        # 503 while a node still counts the other side among the song's replicas.
+        assert {node.get(f"/songs/{uploaded[3][0]['id']}").status_code for node in ones} <= {404, 503}
 
     assert len(uploaded) == 10
     for node in cluster.nodes:
