@@ -36,6 +36,22 @@ bool is_permanent(const core::Error& error) {
   return error.code == Errc::kInvalidArgument || error.code == Errc::kTooLarge;
 }
 
+/// The local partitions of which `node` may be a replica. repair::Duties would omit some: it is as old as the
+/// last round, and pairs each replica only with the first one, which may itself be new.
+core::Task<repair::Duties::Partitions> partitions_for(const DocumentRepair::Parts& parts, core::NodeId node,
+                                                      core::Deadline deadline) {
+  const auto is_node = [&node](const placement::Candidate& one) { return one.contact.id == node; };
+  const auto candidates = parts.settings.get().candidates;
+  const auto held = parts.copies.held().partitions();
+  repair::Duties::Partitions partitions;
+  for (const auto& partition : held) {
+    const auto order = co_await parts.directory.order(partition, deadline);
+    const bool rank_unknown = order.size() < candidates && std::ranges::none_of(order, is_node);
+    if (rank_unknown || repair::duty_of(order, parts.settings).keeps(node)) partitions.push_back(partition);
+  }
+  co_return partitions;
+}
+
 }  // namespace
 
 DocumentRepair::DocumentRepair(Parts parts)
@@ -64,9 +80,10 @@ void DocumentRepair::add_methods(peers::Handlers& handlers) {
 
 core::Task<Result<v1::ReadDocumentReply>> DocumentRepair::serve_read(v1::ReadDocumentRequest request) {
   KADENZA_CO_TRY(const auto id, id_from(request.id()));
-  KADENZA_CO_TRY(auto state, co_await parts_.copies.state(id));
   v1::ReadDocumentReply reply;
+  // Before the read, during which repair may fetch the document and catch up.
   reply.set_unsynchronised(!parts_.is_synchronised(id));
+  KADENZA_CO_TRY(auto state, co_await parts_.copies.state(id));
   if (state && request.state_bytes_max() > 0 && state->size() > request.state_bytes_max()) {
     reply.set_omitted_bytes(static_cast<std::uint32_t>(state->size()));
     reply.set_omitted_version(held_document(id, *state).version.version);
@@ -100,6 +117,12 @@ core::Task<Result<v1::CompareDocumentsReply>> DocumentRepair::serve_compare(
   // Nodes below level 3 discard their documents after 90 days offline if a node was present before they left.
   reply.set_present_since_ms(std::numeric_limits<std::int64_t>::max());
   if (reply.was_away()) co_return reply;
+  if (request.catching_up()) {
+    const auto partitions = co_await partitions_for(parts_, caller.id, caller.deadline);
+    KADENZA_CO_TRY(*reply.mutable_comparison(),
+                   repair::answer_comparison(request.comparison(), parts_.copies.held(), partitions));
+    co_return reply;
+  }
   // With fewer than R members known, the caller is a replica of everything. Until a round has assigned it
   // that, it would be shown no documents and believe that it has caught up.
   if (const auto duties = duties_.current(); !duties->empty()) {
@@ -190,19 +213,22 @@ core::Task<bool> DocumentRepair::compare_with(std::vector<kademlia::Contact> oth
 }
 
 core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
-  const repair::TreeComparison::Ask ask = [this](kademlia::Contact to, v1::CompareRequest comparison,
-                                                 core::Deadline by) -> core::Task<Result<v1::CompareReply>> {
+  const bool catching_up = !parts_.copies.catch_up().with.contains(other.id);
+  const repair::TreeComparison::Ask ask = [this, catching_up](
+                                              kademlia::Contact to, v1::CompareRequest comparison,
+                                              core::Deadline by) -> core::Task<Result<v1::CompareReply>> {
     v1::CompareDocumentsRequest request;
     *request.mutable_comparison() = std::move(comparison);
+    request.set_catching_up(catching_up);
     KADENZA_CO_TRY(auto reply, co_await peers::call(parts_.peers, to, std::move(request), by));
     if (reply.was_away()) co_return core::fail(Errc::kUnavailable, "the node's documents are not ready");
     co_return std::move(*reply.mutable_comparison());
   };
   const auto began = parts_.clock.now();
-  const auto shared = duties_.shared_with(other.id);
+  const auto shared = catching_up ? parts_.copies.held().partitions() : *duties_.shared_with(other.id);
   repair::TreeComparison comparison({.ask = ask,
                                      .held = parts_.copies.held(),
-                                     .shared = *shared,
+                                     .shared = shared,
                                      .clock = parts_.clock,
                                      .limit = kDocumentsPerRound,
                                      .postponed = {}});

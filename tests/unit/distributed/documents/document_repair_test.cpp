@@ -14,6 +14,7 @@
 #include "distributed/documents/documents.hpp"
 #include "distributed/documents/methods.hpp"
 #include "distributed/messages/song_message.hpp"
+#include "distributed/repair/repair_messages.hpp"
 #include "sim/library_world.hpp"
 
 namespace kadenza::distributed::documents {
@@ -141,6 +142,33 @@ TEST_F(DocumentRepairTest, AReplicaThatMissedARemovalLearnsOfItMonthsLater) {
   switch_all_off_for(std::chrono::days(100));
   for (auto& host : world.hosts()) world.start(host);
   EXPECT_TRUE(eventually(2min, [&] { return is_on_all_replicas(removed->document); }));
+}
+
+TEST_F(DocumentRepairTest, AReplicaThatHasCaughtUpHasWhatTheOthersStoredSinceTheirLastRound) {
+  world.run_for(5min);  // rounds are minutes apart by now
+  auto& replica = ranked(2);
+  const auto document = named("Mix");
+  give(ranked(0), document);
+  give(ranked(1), document);
+  world.crash(replica);
+  world.start(replica);
+  ASSERT_TRUE(eventually(1min, [&] { return replica.running()->member().documents().is_synchronised(id); }));
+  EXPECT_TRUE(has(replica, document));
+}
+
+TEST_F(DocumentRepairTest, ANodeThatIsCatchingUpIsShownSurplusCopiesOfItsOwnPartitionsOnly) {
+  world.run_for(5min);  // so that no round hands the copy off at once
+  give(ranked(4), named("Mix"));
+  const auto is_shown_to = [&](sim::LibraryHost& caller) {
+    v1::CompareDocumentsRequest request;
+    request.set_catching_up(true);
+    repair::to_message(repair::Branch(), repair::Summary(), *request.mutable_comparison()->add_branches());
+    const auto reply = run<Result<v1::CompareDocumentsReply>>(
+        [&] { return peers::call(*caller.peers, ranked(4).contact, request, world.now() + 10s); });
+    return !reply.value().comparison().comparisons(0).equal();
+  };
+  EXPECT_TRUE(is_shown_to(ranked(2)));
+  EXPECT_FALSE(is_shown_to(ranked(3)));
 }
 
 TEST_F(DocumentRepairTest, EditsWorkEverywhereAfterAWriteFromAClockWeeksAhead) {
