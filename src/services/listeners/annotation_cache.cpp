@@ -135,6 +135,8 @@ Task<Result<bool>> AnnotationCache::refresh(core::Principal who, User& user, cor
     const auto& part = stale[index];
     KADENZA_CO_TRY(auto read, co_await store_.read(user_document(part.name, who), deadline));
     complete &= read.complete;
+    // A part is written before the head lists it, so a replica without it knows no earlier state either.
+    read.partial |= !read.complete && read.document == Document();
     co_return co_await install(user, part.name, std::move(read), part.version, began, deadline);
   };
   auto loaded = co_await in_parallel(stale.size(), std::move(load));

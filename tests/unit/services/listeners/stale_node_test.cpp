@@ -142,6 +142,17 @@ class StaleNode : public ::testing::Test {
 
 using Edit = core::PlaylistEdit;
 
+TEST_F(StaleNode, ACutOffNodeThatLacksAListedPartRefusesInsteadOfOmittingIt) {
+  mark(one, song, true);
+  heal();
+  ASSERT_TRUE(call(one.listeners.add_plays(ana, {{song, clock.wall_now()}}, kForever)));
+  deliver(one, other, documents::document_id(user_document("annotations", ana)));
+  other.cut_off = true;
+  EXPECT_FALSE(call(other.listeners.current_annotations(ana, false, kForever)));
+  heal();
+  EXPECT_EQ(shown(other, song).plays, 1U);
+}
+
 TEST_F(StaleNode, TwoReordersByRemovingEveryIndexDoNotDoubleThePlaylist) {
   const auto id = create(ana, Visibility::kPrivate).value().info.id;
   heal();
