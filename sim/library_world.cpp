@@ -307,6 +307,7 @@ void LibraryWorld::set_clocks_right() {
 }
 
 void LibraryWorld::skip(Duration time) {
+  for (auto* host : running()) host->rows.add_uptime(time);  // as the skipped expiry passes would have
   engine_.skip(time);
   skipped_ += time;
 }

@@ -106,15 +106,18 @@ class MemoryRowStore final : public services::library::RowStore {
     co_return found;
   }
 
-  core::Task<core::Result<std::vector<core::Song>>> age_removals(core::Duration elapsed,
-                                                                 core::Duration age) override {
+  void add_uptime(core::Duration elapsed) {
     uptime_ += elapsed;
-    std::vector<core::Song> due;
     for (const auto& [id, row] : rows_) {
       for (const auto& used : core::attachments_of(*row.song)) {
         if (rows_.contains(used)) rows_.at(used).since = uptime_;
       }
     }
+  }
+  core::Task<core::Result<std::vector<core::Song>>> age_removals(core::Duration elapsed,
+                                                                 core::Duration age) override {
+    add_uptime(elapsed);
+    std::vector<core::Song> due;
     for (const auto& [id, row] : rows_) {
       const bool ages =
           !core::retention_of(*row.song).empty() && !(row.song->missing && core::Hold::of(*row.song));

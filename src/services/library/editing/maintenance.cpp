@@ -185,7 +185,10 @@ Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core
       co_await timers.sleep_until(next);
     }
     const auto now = clock.now();
-    const auto marked = co_await expire_removals(editing, now - counted);
+    // The whole interval also counts for a row that was released at its end. Without a limit, a long
+    // re-read or a paused process would shorten that row's time in the trash by days.
+    const auto elapsed = std::min<core::Duration>(now - counted, kExpiryInterval);
+    const auto marked = co_await expire_removals(editing, elapsed);
     counted = now;
     if (!marked) core::log::warn("cannot free removed songs: {}", marked.error().detail);
     const auto settled = co_await settle_alternates(editing);
