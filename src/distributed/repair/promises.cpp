@@ -22,6 +22,17 @@ void Promises::stored(const RowVersion& song) {
   if (const auto found = entries_.find(song.id); found != entries_.end()) found->second.is_new = true;
 }
 
+void Promises::stored_hold(const RowVersion& hold, const core::SongId& song) {
+  const std::lock_guard lock(mutex_);
+  auto& entry = entries_[hold.id];
+  entry.version = hold.version;
+  entry.is_new = true;
+  if (const auto found = entries_.find(song);
+      found != entries_.end() && found->second.version == hold.version)
+    entry.verified = std::max(entry.verified, found->second.verified);
+  if (entries_.size() > forget_above_) forget_old();
+}
+
 void Promises::doubted(const core::SongId& id) {
   const std::lock_guard lock(mutex_);
   if (const auto found = entries_.find(id); found != entries_.end()) found->second.verified.reset();

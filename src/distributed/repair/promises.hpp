@@ -31,6 +31,9 @@ class Promises {
   void stored(const RowVersion& song);
   /// It is not, any more.
   void doubted(const core::SongId& id);
+  /// As stored(), for a hold. The store holds a displaced file without reading it, so the hold is verified
+  /// only as recently as `song` was with the same file.
+  void stored_hold(const RowVersion& hold, const core::SongId& song);
 
   /// Binds from now on. False when the copy was neither verified within the time of a promise nor promised
   /// without a break since it was, or is being let go.

@@ -2,6 +2,7 @@
 #include "distributed/repair/song_handoff.hpp"
 
 #include <chrono>
+#include <cstdint>
 #include <utility>
 
 #include "core/log.hpp"
@@ -14,6 +15,7 @@ namespace kadenza::distributed::repair {
 namespace {
 
 constexpr auto kHandOverCallTime = std::chrono::seconds(5);
+constexpr std::uint32_t kSharingRowsMax = 10'000;
 
 }  // namespace
 
@@ -35,8 +37,7 @@ core::Task<void> SongHandoff::delete_copy(HeldCopy copy) {
   if (auto* references = parts_.songs.references();
       references != nullptr &&
       references->state((*record)->song.audio) != services::blobs::ReferenceState::kNone) {
-    const auto released = co_await references->release((*record)->song.audio);  // the reference stays
-    if (released) parts_.book.write([](auto& state) { ++state.handed_over; });
+    co_await release_duplicate(id, (*record)->song.audio);
     co_return;
   }
   parts_.held.erase(copy.version);  // before: what is stored again meanwhile is noted after it
@@ -48,6 +49,28 @@ core::Task<void> SongHandoff::delete_copy(HeldCopy copy) {
     parts_.held.put_if_absent((*record)->song);
     core::log::warn("cannot delete the local replica of song {}: {}", id.text(), removed.error().detail);
   }
+}
+
+core::Task<void> SongHandoff::release_duplicate(core::SongId id, core::Digest file) {
+  using services::catalogue::RowQuery;
+  if (parts_.rows == nullptr) co_return;
+  const auto query = RowQuery::of(RowQuery::By::kAudio, file, kSharingRowsMax);
+  const auto rows = co_await parts_.rows->find(query);
+  if (!rows) co_return;
+  std::vector<core::SongId> going;
+  bool needed = false;
+  for (const auto& row : *rows) {
+    const auto held = parts_.held.find(row.id);
+    if (row.id == id || !held || held->version != held_song(row).version) continue;
+    needed = !parts_.is_safe(row.id) || !parts_.promises.let_go(row.id);
+    if (needed) break;
+    going.push_back(row.id);
+  }
+  if (!needed) {
+    const auto released = co_await parts_.songs.references()->release(file);
+    if (released) parts_.book.write([](auto& state) { ++state.handed_over; });
+  }
+  for (const auto& other : going) parts_.promises.settled(other);
 }
 
 core::Task<void> SongHandoff::announce_leaving() {

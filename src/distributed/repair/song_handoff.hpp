@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <functional>
+#include <utility>
 #include <vector>
 
 #include "core/clock.hpp"
@@ -9,7 +11,9 @@
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/hand_over.hpp"
 #include "distributed/repair/held_copies.hpp"
+#include "distributed/repair/promises.hpp"
 #include "distributed/repair/repair_book.hpp"
+#include "services/library/row_store.hpp"
 #include "services/library/song_store.hpp"
 
 namespace kadenza::distributed::repair {
@@ -25,8 +29,11 @@ class SongHandoff final : public HandoffSource {
     HeldCopies& held;
     RepairBook& book;
     const core::Clock& clock;
+    services::library::RowStore* rows;  ///< may be null without library folders
+    Promises& promises;
+    std::function<bool(const core::SongId&)> is_safe;  ///< as HandOver::is_safe()
   };
-  explicit SongHandoff(Parts parts) : parts_(parts) {}
+  explicit SongHandoff(Parts parts) : parts_(std::move(parts)) {}
 
   core::Task<core::Result<v1::KeepReply>> request_leases(kademlia::Contact to, std::vector<HeldCopy> copies,
                                                          std::vector<core::NodeId> instead_of) override;
@@ -36,6 +43,10 @@ class SongHandoff final : public HandoffSource {
   core::Task<void> announce_leaving();
 
  private:
+  /// Deletes the stored copy of a file that a library folder also has; the records and the reference stay.
+  /// Every record of the file loses that copy, so it waits until all of them could be dropped.
+  core::Task<void> release_duplicate(core::SongId id, core::Digest file);
+
   const Parts parts_;
 };
 

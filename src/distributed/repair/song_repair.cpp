@@ -8,6 +8,7 @@
 
 #include <boost/asio/strand.hpp>
 
+#include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
 #include "distributed/repair/lanes.hpp"
@@ -71,7 +72,8 @@ SongRepair::SongRepair(Parts parts)
              (void)co_await copy(source, song);
            },
            [this](const core::SongId& id, const kademlia::Contact& source) { mender_.offer(id, source); }}),
-      handoff_source_({parts_.directory, parts_.peers, parts_.songs, held_, book_, parts_.clock}),
+      handoff_source_({parts_.directory, parts_.peers, parts_.songs, held_, book_, parts_.clock, parts_.rows,
+                       promises_, [this](const core::SongId& id) { return hand_over_.is_safe(id); }}),
       hand_over_({parts_.directory, handoff_source_, promises_, parts_.clock, parts_.settings}),
       retention_(parts_.options.retention, parts_.settings, parts_.clock, parts_.options.scrub_every),
       occasions_({parts_.directory, parts_.clock, parts_.timers, parts_.random, parts_.options.schedule}),
@@ -98,12 +100,16 @@ void SongRepair::start() {
                           [this](const core::Song& song) {
                             referenced_.note(song);
                             held_.put(song);
-                            promises_.stored(held_song(song).version);
+                            if (const auto hold = core::Hold::of(song)) {
+                              promises_.stored_hold(held_song(song).version, hold->song);
+                            } else {
+                              promises_.stored(held_song(song).version);
+                            }
                             occasions_.note_write();
                           },
                       .rotten =
                           [this](core::SongId id) {
-                            promises_.doubted(id);
+                            doubt_file_of(id);
                             mender_.note(id);
                           },
                       .removed =
@@ -121,6 +127,16 @@ void SongRepair::start() {
   background_.spawn([this] { return run(); });
   background_.spawn([this] { return mender_.run(); });
   background_.spawn([this] { return custody_.run(); });
+}
+
+/// A song and its holds share one file, so none of them may be leased once it is found corrupt.
+void SongRepair::doubt_file_of(const core::SongId& id) {
+  promises_.doubted(id);
+  const auto corrupt = held_.find(id);
+  if (!corrupt) return;
+  for (const auto& copy : held_.songs(placement::partition_of(id, parts_.settings.partition_bits))) {
+    if (copy.version.version == corrupt->version.version) promises_.doubted(copy.version.id);
+  }
 }
 
 core::Task<void> SongRepair::stop() {

@@ -99,6 +99,7 @@ class SongRepair {
 
   core::Task<void> run();
   core::Task<void> load();
+  void doubt_file_of(const core::SongId& id);
   core::Task<Round> compare_with(std::vector<kademlia::Contact> others);
   core::Task<void> compare_with(kademlia::Contact other, Round& round);
   core::Task<void> note_disk_change(core::NodeId other);

@@ -32,6 +32,13 @@ struct Grown : RepairWorld {
     }
     return first;
   }
+  v1::Keeping ask(std::size_t node, const core::Song& song) {
+    v1::KeepRequest request;
+    request.set_songs(pack({held_song(song)}));
+    const auto& to = nodes[node].process().directory->self();
+    auto& from = *nodes[(node + 1) % nodes.size()].process().peers;
+    return wait(peers::call(from, to, std::move(request), engine.now() + 5s))->songs(0);
+  }
   bool in_place(const std::vector<core::Song>& songs) const {
     return std::ranges::all_of(
         songs, [&](const core::Song& song) { return live_holders(song.id) == holders(song.id); });
@@ -109,17 +116,30 @@ TEST(HandOver, NothingIsDroppedWhileOneOfItsHoldersIsSilent) {
 TEST(HandOver, OnlyWhoIsAHolderByItsOwnViewPromises) {
   Grown world(5, 5);
   const auto song = world.put_some(1).front();
-  const auto ask = [&](std::size_t node) {
-    v1::KeepRequest request;
-    request.set_songs(pack({held_song(song)}));
-    const auto& to = world.nodes[node].process().directory->self();
-    const auto from = (node + 1) % world.nodes.size();
-    auto& peers = *world.nodes[from].process().peers;
-    return world.wait(peers::call(peers, to, std::move(request), world.engine.now() + 5s))->songs(0);
-  };
   for (std::size_t i = 0; i < 5; ++i) {
-    EXPECT_EQ(ask(i), world.holders(song.id).contains(i) ? v1::PROMISED : v1::NOT_A_HOLDER) << "node " << i;
+    EXPECT_EQ(world.ask(i, song), world.holders(song.id).contains(i) ? v1::PROMISED : v1::NOT_A_HOLDER)
+        << "node " << i;
   }
+}
+
+TEST(HandOver, ANewHoldOnAnOldFileIsVerifiedBeforeItsLease) {
+  Grown world(3, 3);
+  const auto song = world.put_some(1).front();
+  world.engine.run_for(kPromise + 1min);
+  const auto hold = world.hold(song);
+  EXPECT_EQ(world.ask(0, hold), v1::COMING);
+  world.engine.run_for(5s);
+  EXPECT_EQ(world.ask(0, hold), v1::PROMISED);
+}
+
+TEST(HandOver, AHoldIsNotLeasedOnceItsSongIsFoundCorrupt) {
+  Grown world(3, 3);
+  const auto song = world.put_some(1).front();
+  const auto hold = world.hold(song);
+  ASSERT_EQ(world.ask(0, hold), v1::PROMISED);
+  world.nodes[0].disk.rot(song.id, 0);
+  ASSERT_FALSE(world.wait(world.nodes[0].process().store.verify(song.id, 0, 1)));
+  EXPECT_EQ(world.ask(0, hold), v1::COMING);
 }
 
 TEST(HandOver, ARottenCopyIsNotPromisedButHealed) {

@@ -56,6 +56,20 @@ TEST_F(APromise, MayBeRenewedAsLongAsItBinds) {
   EXPECT_FALSE(promises.promise(song)) << "there was a break";
 }
 
+TEST_F(APromise, OfAHoldNeedsARecentVerificationOfItsFile) {
+  const RowVersion hold{{core::sha256("a hold").bytes}, song.version};
+  promises.stored(song);
+  clock.at += 1h + 1s;
+  promises.stored_hold(hold, song.id);
+  EXPECT_FALSE(promises.promise(hold));
+  promises.stored({song.id, 8});
+  promises.stored_hold(hold, song.id);
+  EXPECT_FALSE(promises.promise(hold)) << "the song has another file";
+  promises.stored(song);
+  promises.stored_hold(hold, song.id);
+  EXPECT_TRUE(promises.promise(hold));
+}
+
 TEST_F(APromise, BindsForItsTime) {
   clock.at += 2h;
   promises.verified(song);
