@@ -9,10 +9,12 @@
 
 #include <boost/asio/strand.hpp>
 
+#include "core/amendments.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/replication/replicator.hpp"
+#include "services/library/file_references.hpp"
 
 namespace kadenza::distributed::replication {
 namespace {
@@ -151,6 +153,20 @@ Task<void> Replicator::unmark_if_held(core::SongId id) {
   if (merged) co_await offer_row(rows.front());
 }
 
+Task<void> Replicator::clear_stale_source(core::SongId id) {
+  const auto* references = parts_.songs.references();
+  if (references == nullptr) co_return;
+  const auto row = co_await row_of(id);
+  if (!row || row->source != self() ||
+      references->state(row->audio) != services::blobs::ReferenceState::kNone)
+    co_return;
+  const auto* amendment = core::find_amendment(*row, core::kSourceField);
+  if (amendment == nullptr || amendment->value.starts_with(row->audio.text())) co_return;
+  std::vector rows{core::with_source(*row, std::nullopt)};
+  const auto merged = co_await parts_.rows.merge(rows);
+  if (merged) co_await offer_row(rows.front());
+}
+
 /// A whole folder may have been retagged behind a slow uplink, so replicas leave the copying to repair, which
 /// is rate-limited.
 Task<void> Replicator::take_from_folder(core::Song winner) {
@@ -168,10 +184,8 @@ Task<void> Replicator::take_from_folder(core::Song winner) {
       core::SongRecord record{winner, (*held)->chunks, {}};
       taken = co_await parts_.songs.adopt(std::move(record));
     }
-    const auto hold_id = core::Hold{winner.id}.id(winner.audio);
-    const auto displaced = co_await parts_.songs.record(hold_id);
-    const bool is_here =
-        ours.audio == winner.audio || (displaced && ours.first_stored != winner.first_stored);
+    const auto displaced = co_await hold_of_winner(winner, ours);
+    const bool is_here = ours.audio == winner.audio || displaced != nullptr;
     if (!taken && (is_here || std::ranges::none_of(order, &placement::Candidate::self)))
       taken = co_await try_to_take(winner);
     if (!taken && ours.audio == winner.audio && row && row->source == self()) {

@@ -264,6 +264,7 @@ void Replicator::take_winner(core::Song winner) {
   auto take = [self = shared_from_this(), missing = winner.missing, expired = core::is_expired(winner),
                winner = core::as_stored(winner)]() -> core::Task<void> {
     if (missing) co_await self->unmark_if_held(winner.id);
+    co_await self->clear_stale_source(winner.id);
     (void)co_await services::library::forward_amendments(self->editing_, winner.id);
     // Without waiting for the winner's audio, which may be offline or deleted.
     while (true) {
@@ -284,6 +285,14 @@ void Replicator::take_winner(core::Song winner) {
   core::spawn(asio::make_strand(parts_.executor), std::move(take));
 }
 
+core::Task<std::shared_ptr<const core::SongRecord>> Replicator::hold_of_winner(core::Song winner,
+                                                                               core::Song ours) {
+  if (winner.first_stored == ours.first_stored) co_return nullptr;
+  const auto hold_id = core::Hold{winner.id}.id(winner.audio);
+  const auto hold = co_await parts_.songs.record(hold_id);
+  co_return hold.value_or(nullptr);
+}
+
 core::Task<bool> Replicator::try_to_take(core::Song winner) {
   const auto held = co_await parts_.songs.record(winner.id);
   if (!held || !wins_over(winner, (*held)->song)) co_return true;
@@ -292,11 +301,9 @@ core::Task<bool> Replicator::try_to_take(core::Song winner) {
     const bool adopted = co_await parts_.songs.adopt(std::move(version));
     if (adopted) co_return true;
   }
-  // A join can give the id back to a file that every replica has displaced, and keeps only under a hold.
-  const auto hold_id = core::Hold{winner.id}.id(winner.audio);
-  const auto displaced = co_await parts_.songs.record(hold_id);
-  if (displaced && winner.first_stored != (*held)->song.first_stored) {
-    core::SongRecord record{winner, (*displaced)->chunks, {}};
+  const auto displaced = co_await hold_of_winner(winner, (*held)->song);
+  if (displaced) {
+    core::SongRecord record{winner, displaced->chunks, {}};
     const bool adopted = co_await parts_.holder.adopt(std::move(record));
     if (adopted) co_return true;
   }

@@ -128,6 +128,12 @@ class Replicator final : public services::library::Replication,
   /// False if it has to be tried again.
   core::Task<bool> try_to_mark_missing(core::Song song, core::Deadline deadline);
   core::Task<void> unmark_if_held(core::SongId id);
+  /// All versions of a song share one source amendment, so a late write about an earlier file can undo this
+  /// node's statement that it no longer has the current one. Repeats that statement.
+  core::Task<void> clear_stale_source(core::SongId id);
+  /// The hold under which this node keeps the file of `winner`, or null. A join can give the id back to a
+  /// file that every replica has displaced for `ours`.
+  core::Task<std::shared_ptr<const core::SongRecord>> hold_of_winner(core::Song winner, core::Song ours);
   /// Takes the winner, or waits while repair does. Gives up, and puts the held record back, if the winner's
   /// only copy was a file in a library folder and is gone.
   core::Task<void> take_from_folder(core::Song winner);

@@ -13,6 +13,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/amendments.hpp"
 #include "core/holds.hpp"
 #include "core/sha256.hpp"
 
@@ -224,6 +225,63 @@ TEST_F(FolderCluster, ARetaggedFileThatIsDeletedBeforeItsBackupLeavesThePrevious
   const auto now = host(0).rows.row(first.id);
   EXPECT_EQ(now->audio, first.audio);
   EXPECT_FALSE(now->missing);
+}
+
+TEST_F(FolderCluster, ALateWriteAboutAnEarlierFileDoesNotRestoreTheSource) {
+  form(2, 2);
+  add_files(1);
+  scan(0);
+  expect_backup();
+  const auto first = songs().front();
+  folder_->files["0"] = folders_->file(0, 1, 2'000);
+  scan(0);
+  expect_backup();
+  folder_->files.clear();
+  scan(0);
+  host(1).rows.take({core::with_source(core::with_source(first, host(1).id), std::nullopt)});
+  ASSERT_EQ(songs(1).front().source, host(0).id);
+  world_->run_for(1min);
+  EXPECT_FALSE(songs(1).front().source);
+}
+
+TEST_F(FolderCluster, HandoffKeepsAStoredFileThatAHoldInAnotherPartitionNeeds) {
+  form(2, 1);
+  add_files(1);
+  scan(0);
+  expect_backup();
+  const auto song = *host(0).disk.record(songs().front().id);
+  const auto bytes = std::make_shared<const std::vector<std::uint8_t>>(folder_->files.at("0"));
+  const auto store_hold_of = [&](const LibraryHost& replica) {
+    auto other = song;
+    other.song.source.reset();
+    while (world_->order_of(other.song.id).front() != &replica) ++other.song.id.bytes.front();
+    const auto hold = std::make_shared<const core::SongRecord>(core::song_hold(other));
+    host(0).disk.place(hold, bytes);
+    host(0).rows.take({hold->song});
+    return hold->song.id;
+  };
+  const auto needed = store_hold_of(host(0));
+  const auto surplus = store_hold_of(host(1));
+  world_->crash(host(0));
+  world_->start(host(0));
+  EXPECT_FALSE(eventually(10min, [&] { return !host(0).disk.intact(needed); }));
+  EXPECT_TRUE(host(1).disk.intact(surplus));
+}
+
+TEST_F(FolderCluster, APauseOfTheProcessDoesNotCountAsTimeInTheTrash) {
+  form(2, 2);
+  add_files(1);
+  scan(0);
+  expect_backup();
+  const auto first = songs().front();
+  folder_->files["0"] = folders_->file(0, 1, 2'000);
+  scan(0);
+  expect_backup();
+  const auto expired = [&] { return core::is_expired(host(0).rows.rows_with(first.audio).at(0)); };
+  world_->engine().skip(std::chrono::days(31));
+  EXPECT_FALSE(eventually(25min, expired));
+  world_->skip(std::chrono::days(31));
+  EXPECT_TRUE(eventually(25min, expired));
 }
 
 TEST_F(FolderCluster, ASongIsMissingOnlyOnceEveryMemberHasNoCopy) {
