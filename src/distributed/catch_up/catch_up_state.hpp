@@ -44,9 +44,9 @@ class CatchUpState {
   /// To be called every second. True if the node has slept since the last call, which voids all comparisons.
   bool tick();
   void note_no_neighbours();
-  /// With every neighbour, since the node fell behind.
+  /// Records that rows were compared with every neighbour since the node fell behind.
   void note_rows_compared();
-  /// With one member, in a comparison that started at `began`.
+  /// Records that documents were compared with one member, starting at `began`.
   void note_documents_compared(core::Instant began);
   /// `synchronised`: repair has fetched this node's share. `stores_all`: that share is every document.
   void note_documents(bool synchronised, bool stores_all);

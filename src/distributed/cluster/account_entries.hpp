@@ -29,7 +29,7 @@ std::string sessions_ended_key(std::string_view account);
 inline constexpr std::string_view kAccountSecretPrefix = "secret/";
 /// For AccountBook::secret(). `account` may be empty.
 std::string account_secret_key(std::string_view account, std::string_view name);
-/// For the DocumentLedger.
+/// The key of the setting in which DocumentLedger keeps an invitation's state.
 std::string invitation_key(const core::Digest& secret);
 
 // Keys in `app_passwords`.

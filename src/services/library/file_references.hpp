@@ -65,7 +65,7 @@ class FileReferences {
   virtual blobs::ReferenceState state(const core::Digest& audio) const = 0;
   /// Looks whether files that were found changed or gone are back, and whether each folder can be read.
   virtual core::Task<void> recheck() = 0;
-  /// For each of them, whether the store has a file of its own.
+  /// For each hash, whether the blob store has its own copy of the file.
   virtual core::Task<core::Result<std::vector<bool>>> stored(std::vector<core::Digest> audio) = 0;
   /// The held songs that have a reference.
   virtual core::Task<core::Result<Listing>> inventory() = 0;
