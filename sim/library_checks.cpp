@@ -84,7 +84,7 @@ std::optional<std::string> records_differ(LibraryWorld& world, const Rows& rows)
       const auto row = rows.find(id);
       if (row == rows.end()) return fmt::format("song {} is held, and in no catalogue", id.text());
       const auto& held = host->disk.record(id)->song;
-      if (!host->disk.intact(id) && !host->disk.in_place(id) && world.intact_copies(row->second) > 0) {
+      if (!host->disk.intact(id) && !host->disk.by_reference(id) && world.intact_copies(row->second) > 0) {
         return fmt::format("{} has a rotten copy of song {}", host->id.text(), id.text());
       }
       if (world.is_from_folder(held)) continue;  // LibraryFolders checks those

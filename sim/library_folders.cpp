@@ -144,10 +144,11 @@ Task<Result<void>> LibraryFolders::scan(LibraryHost& host) {
     const auto deadline = world_.now() + kScanStepTimeout;
     if (!folder.files.contains(path)) {
       world_.narrate("host {} finds file {:.8} deleted", host.address, entry.song.audio.text());
-      KADENZA_CO_TRY_VOID(co_await process.in_place().forget(file, entry.song.audio, deadline));
+      KADENZA_CO_TRY_VOID(co_await process.referenced_songs().forget(file, entry.song.audio, deadline));
       entry.deleted = true;
     } else if (entry.held_by != process.number()) {
-      const auto held = co_await process.in_place().hold(folder_id_of(host), file, entry.song, deadline);
+      const auto held =
+          co_await process.referenced_songs().hold(folder_id_of(host), file, entry.song, deadline);
       if (held) entry.held_by = process.number();
     }
   }
@@ -155,7 +156,7 @@ Task<Result<void>> LibraryFolders::scan(LibraryHost& host) {
 }
 
 Task<Result<void>> LibraryFolders::scan_file(LibraryHost& host, MemberProcess& process, std::string path) {
-  auto& songs = process.in_place();
+  auto& songs = process.referenced_songs();
   auto& known = scanned_[host.id];
   const auto bytes = host.disk.folder->files.find(path);
   if (bytes == host.disk.folder->files.end()) co_return Result<void>();
@@ -200,7 +201,7 @@ Task<Result<void>> LibraryFolders::release(LibraryHost& host, MemberProcess& pro
   if (std::ranges::count_if(known, is_same) > 1) co_return Result<void>();
   world_.narrate("host {} releases file {:.8}", host.address, song.audio.text());
   world_.files().release(folder_id_of(host), song.audio, world_.now());
-  co_return co_await process.in_place().release(folder_id_of(host), song, std::move(release));
+  co_return co_await process.referenced_songs().release(folder_id_of(host), song, std::move(release));
 }
 
 Task<bool> LibraryFolders::play(MemberProcess& process, core::Song song) {
@@ -275,7 +276,7 @@ std::optional<std::string> LibraryFolders::check_copies(const core::Song& row) {
   const auto replicas = world_.options().settings.replicas;
   const auto stored = stored_copies(row);
   // A hold that was released before its backup need not find its file in another folder.
-  const auto refers = [&row](const LibraryHost& host) { return host.disk.in_place(row.id); };
+  const auto refers = [&row](const LibraryHost& host) { return host.disk.by_reference(row.id); };
   const bool in_folder = has_file(row) && (!row.attachment || std::ranges::any_of(world_.hosts(), refers));
   if (row.missing && (stored > 0 || in_folder)) return "is marked missing and has a copy";
   // A song whose file went before its backup returns to an earlier version, unless only holds have that.

@@ -11,7 +11,7 @@
 
 #include "core/release.hpp"
 #include "core/task.hpp"
-#include "services/library/in_place.hpp"
+#include "services/library/referenced_songs.hpp"
 #include "sim/library_world.hpp"
 #include "sim/random.hpp"
 

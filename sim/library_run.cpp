@@ -159,9 +159,9 @@ void narrate_copies(LibraryWorld& world) {
       if (record == nullptr) continue;
       copies +=
           fmt::format(" {}{}{}", host.address, record->song == core::as_stored(row) ? "" : "(other version)",
-                      host.disk.in_place(id) ? "(folder)"
-                      : host.disk.intact(id) ? ""
-                                             : "(corrupt)");
+                      host.disk.by_reference(id) ? "(folder)"
+                      : host.disk.intact(id)     ? ""
+                                                 : "(corrupt)");
     }
     copies += "; preference list";
     for (const auto* host : world.order_of(id)) copies += fmt::format(" {}", host->address);

@@ -126,7 +126,7 @@ void LibraryWorld::add_host(std::uint32_t index) {
   host.disk.rows_with = [&host](const core::Digest& file) { return host.rows.rows_with(file); };
   host.disk.on_stored = [this, &host](const core::Song& song) {
     if (options_.verbose)
-      narrate("host {} {} {}", host.address, host.disk.in_place(song.id) ? "refers to" : "stores",
+      narrate("host {} {} {}", host.address, host.disk.by_reference(song.id) ? "refers to" : "stores",
               describe_row(song));
     const auto merged = host.rows.take({song});
     if (!merged.stale.empty() && merged.stale.front().missing && merged.stale.front().audio == song.audio)
@@ -348,7 +348,7 @@ void LibraryWorld::depart(LibraryHost& host) {
     // It may just have fetched a new version from another node's folder, which the replicas will fetch too.
     const auto& song = host.disk.record(id)->song;
     const auto is_source = [&](const LibraryHost& other) {
-      return &other != &host && other.id == song.source && other.disk.in_place(id) &&
+      return &other != &host && other.id == song.source && other.disk.by_reference(id) &&
              other.disk.record(id)->song == song;
     };
     if (is_last_copy(host, id) && std::ranges::none_of(hosts_, is_source)) {

@@ -83,7 +83,7 @@ class MemberProcess {
   distributed::search::ClusterSearch& search() { return search_; }
   const MemoryShardIndex& shard_index() const { return shard_index_; }
   /// If its disk mounts a folder. Its backup() is not simulated.
-  services::library::InPlaceSongs& in_place() { return *in_place_; }
+  services::library::ReferencedSongs& referenced_songs() { return *referenced_songs_; }
   Enrolled& enrolled() { return enrolled_; }
   services::accounts::PasswordAccounts& accounts() { return accounts_; }
   core::Users& users() { return users_; }
@@ -121,8 +121,8 @@ class MemberProcess {
   distributed::peers::Handlers handlers_;
   Enrolled enrolled_;
   distributed::Member member_;
-  const std::unique_ptr<services::library::InPlaceSongs> in_place_ =
-      services::library::make_in_place_songs(member_.replicator()->editing(), member_.replicator());
+  const std::unique_ptr<services::library::ReferencedSongs> referenced_songs_ =
+      services::library::make_referenced_songs(member_.replicator()->editing(), member_.replicator());
   distributed::MemberUpkeep upkeep_;
   MemoryShardIndex shard_index_{parts_.rows, clock_};
   distributed::search::ClusterSearch search_{search_parts()};

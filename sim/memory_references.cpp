@@ -24,7 +24,7 @@ class MemoryReferences::File final : public services::library::IncomingFile {
         path_(std::move(path)),
         audio_(core::sha256(bytes)),
         chunks_(chunk_hashes(bytes)),
-        song_(references.store_.receive_in_place(bytes)) {}
+        song_(references.store_.receive_referenced(bytes)) {}
 
   core::Digest audio() const override { return audio_; }
   Task<Result<void>> verify_audio(core::Deadline) override { co_return Result<void>(); }

@@ -178,7 +178,7 @@ class MemoryIncomingSong final : public IncomingSong {
   }
   /// Of a file in the disk's folder.
   MemoryIncomingSong(MemorySongStore& store, Bytes file)
-      : store_(store), in_place_(true), audio_(std::move(file)) {
+      : store_(store), referenced_songs_(true), audio_(std::move(file)) {
     ++store_.receiving;
   }
   ~MemoryIncomingSong() override {
@@ -214,7 +214,7 @@ class MemoryIncomingSong final : public IncomingSong {
     song.tags = std::move(*tags);
     song.size = audio_.size();
     song.audio = core::sha256(audio_);
-    if (in_place_ || disk().hashes_streams) song.stream = core::sha256(pretended_stream(audio_));
+    if (referenced_songs_ || disk().hashes_streams) song.stream = core::sha256(pretended_stream(audio_));
     const auto& picture = (*header)[3];
     if (!picture.empty()) {
       examined.cover = core::Image{"image/png", {picture.begin(), picture.end()}};
@@ -246,7 +246,7 @@ class MemoryIncomingSong final : public IncomingSong {
     }
     if (store_.clock_.now() > deadline) co_return core::fail(Errc::kDeadlineExceeded);
     const MemoryDisk::Held held{std::make_shared<const core::SongRecord>(record), std::move(cover)};
-    const auto audio = in_place_ ? nullptr : std::make_shared<const Bytes>(audio_);
+    const auto audio = referenced_songs_ ? nullptr : std::make_shared<const Bytes>(audio_);
     if (core::planted(core::PlantedBug::kAnswersBeforeSync)) {
       core::spawn(co_await boost::asio::this_coro::executor, put_later(store_, held, audio, on_conflict));
       co_return HeldSong{song, true};
@@ -280,7 +280,7 @@ class MemoryIncomingSong final : public IncomingSong {
   const bool rewrites_ = false;
   std::uint64_t set_aside_ = 0;
   bool preparing_ = false;
-  const bool in_place_ = false;
+  const bool referenced_songs_ = false;
   Bytes audio_;
 };
 
@@ -339,7 +339,7 @@ HeldSong MemorySongStore::put(MemoryDisk::Held held, const MemoryDisk::SharedByt
   return {song, true};
 }
 
-std::unique_ptr<IncomingSong> MemorySongStore::receive_in_place(Bytes audio) {
+std::unique_ptr<IncomingSong> MemorySongStore::receive_referenced(Bytes audio) {
   return std::make_unique<MemoryIncomingSong>(*this, std::move(audio));
 }
 
@@ -370,7 +370,7 @@ core::Task<Result<Bytes>> MemorySongStore::read(core::SongId id, core::ByteRange
   if (range.length == 0) co_return Bytes();
   const auto first = range.offset / core::kChunkBytes;
   const auto count = (range.offset + range.length - 1) / core::kChunkBytes - first + 1;
-  if (disk_.in_place(id)) {
+  if (disk_.by_reference(id)) {
     KADENZA_CO_TRY(const auto* file, references_.file_of(record, first, count));
     co_return cut(*file, range);
   }
@@ -383,7 +383,7 @@ core::Task<Result<Bytes>> MemorySongStore::read(core::SongId id, core::ByteRange
 Result<void> MemorySongStore::check(const core::SongId& id, std::uint64_t first, std::uint64_t count) {
   KADENZA_TRY(const auto* held, find(id));
   if (disk_.intact(id)) return {};
-  if (disk_.in_place(id)) {
+  if (disk_.by_reference(id)) {
     KADENZA_TRY_VOID(references_.file_of(*held->record, first, count));
     return {};
   }

@@ -90,7 +90,7 @@ class MemoryDisk {
   /// Also null when it is only in the folder.
   const std::vector<std::uint8_t>* audio(const core::SongId& id) const;
   /// Whether its record is here, and its audio only in the folder.
-  bool in_place(const core::SongId& id) const { return holds(id) && !stores(record(id)->song.audio); }
+  bool by_reference(const core::SongId& id) const { return holds(id) && !stores(record(id)->song.audio); }
   /// Whether the disk itself has it as it was stored.
   bool intact(const core::SongId& id) const { return holds(id) && intact(record(id)->song.audio); }
   /// The same of a file, under any record.
@@ -173,7 +173,7 @@ class MemorySongStore final : public services::library::SongStore {
   friend class MemoryIncomingSong;
   friend class MemoryReferences;
 
-  std::unique_ptr<services::library::IncomingSong> receive_in_place(std::vector<std::uint8_t> audio);
+  std::unique_ptr<services::library::IncomingSong> receive_referenced(std::vector<std::uint8_t> audio);
   /// Runs `write` once the disk has synced, or perhaps when the power goes before that.
   core::Task<core::Result<services::library::HeldSong>> sync(
       std::function<core::Result<services::library::HeldSong>()> write);

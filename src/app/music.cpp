@@ -99,7 +99,7 @@ struct Music::Parts {
   std::unique_ptr<MemberBook> members;
   std::unique_ptr<NetworkView> view;
   std::unique_ptr<ClusterHealth> health;
-  std::unique_ptr<services::library::InPlaceSongs> in_place;
+  std::unique_ptr<services::library::ReferencedSongs> referenced_songs;
 
   std::optional<core::Instant> drained;  ///< since when; used by keep_books() alone
   bool ended = false;                    ///< likewise
@@ -267,8 +267,8 @@ void Music::Parts::open_health() {
       ClusterHealth::Parts{options.cluster.document(), options.cluster.peers(), find, options.local.songs(),
                            options.local.rows(), clock, options.io, options.blocking});
   health->serve(options.cluster.handlers());
-  in_place = services::library::make_in_place_songs(member->replicator()->editing(), member->replicator(),
-                                                    [this] { return health->inventories(); });
+  referenced_songs = services::library::make_referenced_songs(
+      member->replicator()->editing(), member->replicator(), [this] { return health->inventories(); });
 }
 
 void Music::Parts::serve_describe() {
@@ -383,8 +383,8 @@ void Music::evict(const core::Song& row) {
   parts_->cache->remove(row.id, row.audio);
 }
 
-services::library::InPlaceSongs& Music::in_place() {
-  return *parts_->in_place;
+services::library::ReferencedSongs& Music::referenced_songs() {
+  return *parts_->referenced_songs;
 }
 
 distributed::documents::Copies& Music::document_copies() {

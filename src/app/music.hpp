@@ -31,7 +31,7 @@ namespace kadenza::services::accounts {
 class PasswordAccounts;
 }
 namespace kadenza::services::library {
-class InPlaceSongs;
+class ReferencedSongs;
 class LocalLibrary;
 }  // namespace kadenza::services::library
 
@@ -71,7 +71,7 @@ class Music {
   core::Task<void> stop();
 
   core::MusicLibrary& library();
-  services::library::InPlaceSongs& in_place();
+  services::library::ReferencedSongs& referenced_songs();
   /// Drops what was cached of this row's file while it played through this node. Blocking; any thread.
   void evict(const core::Song& row);
   core::Network& network();

@@ -245,7 +245,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.check_imported_history = [this] {
     return cluster ? cluster->document().view()->require_level(core::kImportedHistory) : Result<void>();
   };
-  library_options.check_in_place = [this] {
+  library_options.check_referenced = [this] {
     return cluster ? cluster->document().view()->require_level(core::kLibraryFolders) : Result<void>();
   };
   library_options.check_holds = [this, clustered = library_options.clustered]() -> Result<void> {
@@ -399,23 +399,24 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
     std::error_code missing;
     if (const auto real = std::filesystem::canonical(path, missing); !missing) own.push_back(real.string());
   }
-  services::folders::Context context{.library = everything,
-                                     .in_place = music ? music->in_place() : library->in_place(),
-                                     .media = library->ingest(),
-                                     .documents = personal_data->store(),
-                                     .listeners = personal_data->listeners(),
-                                     .accounts = accounts(),
-                                     .clock = clock,
-                                     .timers = folder_timers,
-                                     .strand = asio::make_strand(io),
-                                     .blocking = blocking.get_executor(),
-                                     .disk = folder_readers.get_executor(),
-                                     .directory = options.data / "folders",
-                                     .private_directories = std::move(own),
-                                     .node = cluster ? cluster->name() : asio::ip::host_name(),
-                                     .scan_every = options.scan_every,
-                                     .first_admin = first_admin,
-                                     .on_held = [this] { folders_held = true; }};
+  services::folders::Context context{
+      .library = everything,
+      .referenced_songs = music ? music->referenced_songs() : library->referenced_songs(),
+      .media = library->ingest(),
+      .documents = personal_data->store(),
+      .listeners = personal_data->listeners(),
+      .accounts = accounts(),
+      .clock = clock,
+      .timers = folder_timers,
+      .strand = asio::make_strand(io),
+      .blocking = blocking.get_executor(),
+      .disk = folder_readers.get_executor(),
+      .directory = options.data / "folders",
+      .private_directories = std::move(own),
+      .node = cluster ? cluster->name() : asio::ip::host_name(),
+      .scan_every = options.scan_every,
+      .first_admin = first_admin,
+      .on_held = [this] { folders_held = true; }};
   if (music) context.check_caught_up = [this] { return music->check_caught_up(); };
   context.scrub_every = options.scrub_every;
   context.users = [this] {

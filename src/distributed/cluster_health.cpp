@@ -45,7 +45,7 @@ core::Task<core::Result<v1::InventoryReply>> ClusterHealth::serve_inventory(v1::
   v1::InventoryReply reply;
   reply.mutable_fingerprints()->Add(first, last);
   for (auto copy = first; copy != last; ++copy) {
-    if (std::ranges::binary_search(own->in_place, *copy)) reply.add_in_place(*copy);
+    if (std::ranges::binary_search(own->by_reference, *copy)) reply.add_in_place(*copy);
     if (std::ranges::binary_search(own->offline, *copy)) reply.add_offline(*copy);
   }
   reply.set_more(last != own->copies.end());
@@ -74,7 +74,7 @@ core::Task<core::Result<ClusterHealth::NodeInventory>> ClusterHealth::fetch_inve
     found.node.disk = core::DiskStatus{static_cast<core::DiskState>(page.disk_state()), page.free_bytes()};
     found.node.counted = page.listed();
     found.copies.insert(found.copies.end(), page.fingerprints().begin(), page.fingerprints().end());
-    found.in_place.insert(found.in_place.end(), page.in_place().begin(), page.in_place().end());
+    found.by_reference.insert(found.by_reference.end(), page.in_place().begin(), page.in_place().end());
     found.offline.insert(found.offline.end(), page.offline().begin(), page.offline().end());
   }
   if (!found.node.counted) found.copies.clear();

@@ -38,16 +38,16 @@ std::size_t HandOver::promises_for(const core::SongId& id) const {
   if (found == answers_.end()) return 0;
   const auto until = parts_.clock.now() + margin();
   std::size_t stored = 0;
-  bool in_place = false;
+  bool by_reference = false;
   for (const auto& [node, end] : found->second.promised_until) {
     if (end <= until) continue;
-    if (found->second.in_place.contains(node)) {
-      in_place = true;
+    if (found->second.by_reference.contains(node)) {
+      by_reference = true;
     } else {
       ++stored;
     }
   }
-  return stored + (in_place ? 1 : 0);
+  return stored + (by_reference ? 1 : 0);
 }
 
 bool HandOver::is_safe(const core::SongId& id) const {
@@ -186,8 +186,8 @@ bool HandOver::note(const HeldCopy& song, const core::NodeId& node, v1::Keeping 
   auto& answers = found->second;
   const bool leased = answer == v1::PROMISED || answer == v1::PROMISED_IN_PLACE;
   const bool first_lease = leased && answers.promised_until.insert_or_assign(node, promised_until).second;
-  if (answer == v1::PROMISED) answers.in_place.erase(node);
-  if (answer == v1::PROMISED_IN_PLACE) answers.in_place.insert(node);
+  if (answer == v1::PROMISED) answers.by_reference.erase(node);
+  if (answer == v1::PROMISED_IN_PLACE) answers.by_reference.insert(node);
   if (answer != v1::NO_ROOM) return answer == v1::COMING || first_lease;
   answers.no_room_until[node] = parts_.clock.now() + no_room_time();
   answers.refused = true;

@@ -76,7 +76,7 @@ class HandOver {
     RowVersion version;
     std::map<core::NodeId, core::Instant> promised_until;
     std::map<core::NodeId, core::Instant> no_room_until;
-    std::set<core::NodeId> in_place = {};  ///< whose lease is of a file in a library folder
+    std::set<core::NodeId> by_reference = {};  ///< whose lease is of a file in a library folder
     bool homeless = false;
     bool refused = false;  ///< a node has just answered NO_ROOM
   };

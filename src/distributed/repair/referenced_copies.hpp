@@ -58,7 +58,7 @@ class ReferencedCopies {
   std::vector<HeldCopy> uncounted() const;
   Kind kind(const core::SongId& id) const;
   /// Whether this node has nothing but a reference, or may have.
-  bool is_in_place(const core::SongId& id) const { return kind(id) != Kind::kStored; }
+  bool is_reference(const core::SongId& id) const { return kind(id) != Kind::kStored; }
 
  private:
   struct Entry {

@@ -351,7 +351,7 @@ core::Task<bool> SongRepair::hand_over(const Round& round) {
   auto here_too_many = surplus();
   auto offers = lacking(round);
   std::vector<Offer> backups;
-  if (!leaving) backups = co_await take_in_place(here_too_many, offers);
+  if (!leaving) backups = co_await take_referenced(here_too_many, offers);
   const auto surplus_songs = here_too_many.size();
   const auto unconfirmed = co_await take_retained(here_too_many);
   offers.insert(offers.end(), unconfirmed.begin(), unconfirmed.end());
@@ -382,20 +382,20 @@ core::Task<Duty> SongRepair::backup_duty(const Offer& offer) {
   co_return duty_of(order, parts_.settings, without);
 }
 
-core::Task<std::vector<Offer>> SongRepair::take_in_place(std::vector<Offer>& surplus,
-                                                         std::vector<Offer>& lacking) {
+core::Task<std::vector<Offer>> SongRepair::take_referenced(std::vector<Offer>& surplus,
+                                                           std::vector<Offer>& lacking) {
   std::vector<Offer> due;
   const auto id_of = [](const Offer& offer) { return offer.song.version.id; };
   for (auto* offers : {&surplus, &lacking}) {
-    const auto in_place = std::ranges::stable_partition(
-        *offers, [this](const Offer& offer) { return !referenced_.is_in_place(offer.song.version.id); });
-    for (auto& offer : in_place) {
+    const auto by_reference = std::ranges::stable_partition(
+        *offers, [this](const Offer& offer) { return !referenced_.is_reference(offer.song.version.id); });
+    for (auto& offer : by_reference) {
       if (referenced_.kind(id_of(offer)) != ReferencedCopies::Kind::kCounted) continue;
       const auto duty = co_await backup_duty(offer);
       const bool confirmed = offers == &surplus && retention_.is_confirmed(offer.song.version, duty);
       if (!confirmed && !duty.keepers.empty()) due.push_back(std::move(offer));
     }
-    offers->erase(in_place.begin(), in_place.end());
+    offers->erase(by_reference.begin(), by_reference.end());
   }
   for (const auto& song : referenced_.uncounted()) {
     Offer offer{song, {}, parts_.settings.replicas() == 1};
@@ -464,7 +464,7 @@ std::vector<Offer> SongRepair::surplus() const {
     std::set<std::uint64_t> files;  // one is freed only with its song and all of its holds
     for (const auto& song : held_.songs(placement::Partition{key})) {
       // A reference takes no space. With one replica it does not count, and the next node stores the song.
-      if (referenced_.is_in_place(song.version.id)) {
+      if (referenced_.is_reference(song.version.id)) {
         if (!holder || single) found.push_back({song, {}, holder});
         continue;
       }

@@ -111,7 +111,7 @@ class SongRepair {
   core::Task<bool> hand_over(const Round& round);
   std::vector<Offer> surplus() const;
   /// Takes the files in library folders out of `surplus` and `lacking`; returns those to offer now.
-  core::Task<std::vector<Offer>> take_in_place(std::vector<Offer>& surplus, std::vector<Offer>& lacking);
+  core::Task<std::vector<Offer>> take_referenced(std::vector<Offer>& surplus, std::vector<Offer>& lacking);
   /// The replicas that back up this file.
   core::Task<Duty> backup_duty(const Offer& offer);
   /// True if the replicas have confirmed any.

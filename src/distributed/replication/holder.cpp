@@ -227,7 +227,7 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
 core::Task<Result<HeldSong>> Holder::store(const Offer& offer, core::SongRecord record,
                                            core::Deadline deadline) {
   // A folder's file is dated by this node's clock, or by a row that the catalogue has accepted.
-  const auto date_rule = offer.bytes->is_in_place() ? OnConflict::kMerge : OnConflict::kKeep;
+  const auto date_rule = offer.bytes->is_reference() ? OnConflict::kMerge : OnConflict::kKeep;
   KADENZA_CO_TRY_VOID(check_date(record.song, date_rule));
   Storing storing(*this, record.song.id);
   while (storing.begin(SIZE_MAX) != Storing::Begin::kMine) {

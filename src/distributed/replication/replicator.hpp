@@ -24,7 +24,7 @@
 #include "distributed/replication/holder.hpp"
 #include "distributed/replication/offers.hpp"
 #include "services/library/editing/editing.hpp"
-#include "services/library/editing/in_place_songs.hpp"
+#include "services/library/editing/reference_editing.hpp"
 #include "services/library/row_store.hpp"
 
 namespace kadenza::distributed::replication {
@@ -32,7 +32,7 @@ namespace kadenza::distributed::replication {
 /// Makes songs that this node received durable on the nodes that shall hold them
 /// (docs/design/replication.md). Thread-safe; lives until stop() has answered.
 class Replicator final : public services::library::Replication,
-                         public services::library::InPlaceCluster,
+                         public services::library::ReferenceReplicas,
                          public std::enable_shared_from_this<Replicator> {
  public:
   struct Parts {

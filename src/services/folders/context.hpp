@@ -16,7 +16,7 @@
 #include "core/music_library.hpp"
 #include "core/timers.hpp"
 #include "rules/ingest/media_reader.hpp"
-#include "services/library/in_place.hpp"
+#include "services/library/referenced_songs.hpp"
 #include "services/listeners/store.hpp"
 
 namespace kadenza::services::folders {
@@ -25,7 +25,7 @@ namespace kadenza::services::folders {
 /// Context, but not the services that it refers to: they must live until FolderService::stop() has completed.
 struct Context {
   core::MusicLibrary& library;
-  library::InPlaceSongs& in_place;
+  library::ReferencedSongs& referenced_songs;
   rules::ingest::MediaReader& media;
   listeners::Store& documents;
   core::Listeners& listeners;

@@ -12,7 +12,7 @@
 #include "core/clock.hpp"
 #include "core/message.hpp"
 #include "rules/ingest/known_files.hpp"
-#include "services/library/in_place.hpp"
+#include "services/library/referenced_songs.hpp"
 
 /// Classifies a listed file by how well a restore could recover it, and estimates the speed of the backup.
 /// The caller queries the nodes and passes in their answers; nothing here does I/O or reads a clock.

@@ -34,7 +34,7 @@ using rules::ingest::Damage;
 using rules::ingest::KnownFile;
 
 /// Succeeds for valid audio, whatever its tags.
-Task<Result<library::ExaminedSong>> examine_audio(const Context& context, library::InPlaceFile& opened) {
+Task<Result<library::ExaminedSong>> examine_audio(const Context& context, library::ReferencedFile& opened) {
   core::TagOverrides overrides;
   overrides.title = overrides.artist = "unknown";
   return opened.examine(std::move(overrides), context.clock.now() + kFileTimeout);
@@ -69,7 +69,7 @@ bool is_read_error(const std::optional<Damage>& damage) {
 
 /// Whether a change outside the audio stream looks like corruption rather than a retag.
 Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, const SeenFile& file,
-                           library::InPlaceFile& opened) {
+                           library::ReferencedFile& opened) {
   if (!have_same_size_and_time(good.stamp, file.stamp)) co_return false;
   const auto examined = co_await examine_audio(folder.context, opened);
   const auto cover = examined ? examined->record.song.cover : std::nullopt;
@@ -217,7 +217,7 @@ DamageCheck::DamageCheck(const rules::ingest::KnownFiles& known, const Walk& wal
 
 /// Finds a longer listed file with the same name: this one may be left by an interrupted move.
 Task<const KnownFile*> DamageCheck::longer_namesake(FolderState& folder, const SeenFile& file,
-                                                    library::InPlaceFile& opened) const {
+                                                    library::ReferencedFile& opened) const {
   const core::TagOverrides none;
   const auto examined = co_await opened.examine(none, folder.context.clock.now() + kFileTimeout);
   if (!examined) co_return nullptr;
@@ -253,7 +253,7 @@ std::optional<KnownFile> DamageCheck::deleted_original(const rules::ingest::Know
 }
 
 Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder, const SeenFile& file,
-                                                            library::InPlaceFile& opened) const {
+                                                            library::ReferencedFile& opened) const {
   const auto& known = folder.list->known();
   const KnownFile* entry = known.find(file.path);
   // A moved suspect file keeps its good version. Content that is not audio, such as zeros, does not identify
@@ -281,7 +281,7 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
 
 Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& context, const KnownFile& good,
                                                            const SeenFile& file,
-                                                           library::InPlaceFile& opened) const {
+                                                           library::ReferencedFile& opened) const {
   const auto examined = co_await examine_audio(context, opened);
   if (!examined && !is_lasting(examined.error())) co_return std::unexpected(examined.error());
   if (!examined) co_return Kind(Damage::Kind::kUnparsable);
@@ -313,8 +313,9 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
                                                      std::string owner) const {
   const Context& context = folder.context;
   Checked checked;
-  KADENZA_CO_TRY(checked.opened, co_await context.in_place.open(folder.file(file.path), std::move(owner),
-                                                                context.clock.now() + kFileTimeout));
+  KADENZA_CO_TRY(checked.opened,
+                 co_await context.referenced_songs.open(folder.file(file.path), std::move(owner),
+                                                        context.clock.now() + kFileTimeout));
   const auto hash = checked.opened->audio();
   const auto admitted = folder.admitted.find(file.path);
   if (admitted != folder.admitted.end() && admitted->second.hash == hash) co_return checked;
@@ -381,7 +382,7 @@ Task<Result<void>> confirm_suspects(FolderState& folder) {
       co_await file_lists::visit_versions(context.documents, folder.settings.id, note, context.deadline()));
   const std::vector<library::FileSong> no_songs;
   KADENZA_CO_TRY(const auto backup,
-                 co_await context.in_place.backup(no_songs, folder.settings.id, std::move(good)));
+                 co_await context.referenced_songs.backup(no_songs, folder.settings.id, std::move(good)));
   if (!all_versions || !backup.complete) co_return Result<void>();  // a node that is offline may have them
   for (std::size_t i = 0; i < paths.size(); ++i) {
     if (backup.files[i].readable_as) suspects.erase(paths[i]);

@@ -34,14 +34,14 @@ void note_read_error(FolderState& folder, const SeenFile& file, const core::Erro
 class DamageCheck {
  public:
   struct Checked {
-    std::unique_ptr<library::InPlaceFile> opened;     ///< the very bytes that were checked
+    std::unique_ptr<library::ReferencedFile> opened;  ///< the very bytes that were checked
     std::optional<rules::ingest::KnownFile> suspect;  ///< the entry to list instead of importing the file
   };
 
   DamageCheck() = default;
   DamageCheck(const rules::ingest::KnownFiles& known, const Walk& walk);
 
-  /// Fails as InPlaceSongs::open() does, and with kConflict if the file no longer has its stamp.
+  /// Fails as ReferencedSongs::open() does, and with kConflict if the file no longer has its stamp.
   core::Task<core::Result<Checked>> open(FolderState& folder, SeenFile file, std::string owner) const;
 
  private:
@@ -49,14 +49,14 @@ class DamageCheck {
 
   core::Task<std::optional<rules::ingest::KnownFile>> earlier_version(FolderState& folder,
                                                                       const SeenFile& file,
-                                                                      library::InPlaceFile& opened) const;
+                                                                      library::ReferencedFile& opened) const;
   core::Task<const rules::ingest::KnownFile*> longer_namesake(FolderState& folder, const SeenFile& file,
-                                                              library::InPlaceFile& opened) const;
+                                                              library::ReferencedFile& opened) const;
   std::optional<rules::ingest::KnownFile> deleted_original(const rules::ingest::KnownFiles& known,
                                                            const std::string& path,
                                                            const core::Digest& hash) const;
   core::Task<core::Result<Kind>> compare_audio(const Context& context, const rules::ingest::KnownFile& good,
-                                               const SeenFile& file, library::InPlaceFile& opened) const;
+                                               const SeenFile& file, library::ReferencedFile& opened) const;
 
   // Hashes of the listed files that changed or vanished in this scan, and so may have been moved.
   std::set<core::Digest> song_files_, plain_files_, streams_;

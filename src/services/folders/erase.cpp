@@ -35,7 +35,7 @@ constexpr std::size_t kErasedRememberedMax = 4000;
 constexpr auto kEvictionPeriod = std::chrono::minutes(5);
 
 Task<void> evict_file(const Context& context, core::Digest file) {
-  const auto rows = co_await context.in_place.rows_with(file);
+  const auto rows = co_await context.referenced_songs.rows_with(file);
   auto evict = [&] {
     for (const core::Song& row : rows.value_or(std::vector<core::Song>())) {
       context.evict(row);
@@ -72,7 +72,7 @@ class Erasure {
     if (!request_.dry_run) KADENZA_CO_TRY_VOID(co_await prune());
     KADENZA_CO_TRY(folders_, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
     for (const core::Digest& file : files_) {
-      KADENZA_CO_TRY(const auto rows, co_await context_.in_place.rows_with(file));
+      KADENZA_CO_TRY(const auto rows, co_await context_.referenced_songs.rows_with(file));
       for (const core::Song& row : rows) KADENZA_CO_TRY_VOID(co_await sort_out(row));
     }
     if (request_.dry_run) co_return result_;
@@ -186,7 +186,8 @@ class Erasure {
       doomed_.push_back(row.id);
       const library::FileSong file{hold->song, row.audio, row.size};
       const core::Release release{.cause = core::Release::Cause::kPruned, .host = context_.node};
-      if (!request_.dry_run) co_return co_await context_.in_place.release(request_.folder, file, release);
+      if (!request_.dry_run)
+        co_return co_await context_.referenced_songs.release(request_.folder, file, release);
     } else if (hold && !hold->folder.empty()) {
       const auto other = std::ranges::find(folders_, hold->folder, &file_lists::ListedFolder::id);
       const auto node =

@@ -153,7 +153,7 @@ Task<void> Folder::run() {
     } else {
       wake_.expires_after(std::min({due_, periodic_, holds, now + kIdleCheckPeriod}) - now);
       co_await wake_.async_wait(core::kAwaitTuple);
-      for (const std::string& path : context_.in_place.take_failed_files(state_.settings.path))
+      for (const std::string& path : context_.referenced_songs.take_failed_files(state_.settings.path))
         read_again(path);
       // inotify reports an unmount, but no mount.
       const auto earlier = std::exchange(mounts, core::mount_table(state_.settings.path));
@@ -164,7 +164,7 @@ Task<void> Folder::run() {
 
 Task<void> Folder::hold_files() {
   const auto now = context_.clock.now();
-  if (!context_.in_place.has_holds()) {
+  if (!context_.referenced_songs.has_holds()) {
     state_.unheld.clear();
     holds_due_ = now + kOfflineDelay;
     co_return;
@@ -183,7 +183,7 @@ Task<void> Folder::hold_files() {
 }
 
 Task<Result<ScanOutcome>> Folder::scan_as_owner(ScanRequest request) {
-  KADENZA_CO_TRY_VOID(context_.in_place.check_level());
+  KADENZA_CO_TRY_VOID(context_.referenced_songs.check_level());
   KADENZA_CO_TRY(const auto owner, folder_owner(context_, state_.settings.owner));
   if (!references_checked_ && request.scope.contains("")) {
     const auto checked = co_await queue_unreferenced_files(state_);
@@ -218,14 +218,14 @@ Task<void> Folder::scan_once() {
   if (std::exchange(progress_.completed, ticket) != ticket) progress_.completed_counts = state_.counts;
   if (everything) periodic_ = now + scan_period();
   if (!outcome || outcome->failed) {
-    backoff_ = context_.in_place.check_level() ? kScanRetry.next(backoff_) : kOfflineDelay;
+    backoff_ = context_.referenced_songs.check_level() ? kScanRetry.next(backoff_) : kOfflineDelay;
     periodic_ = std::min(periodic_, now + backoff_);
   } else if (everything) {
     backoff_ = {};
   }
   if (problem) {
     next_.full = next_.full || request.full;
-    if (outcome) context_.in_place.set_offline(state_.settings.path, true);
+    if (outcome) context_.referenced_songs.set_offline(state_.settings.path, true);
     if (outcome) periodic_ = now + kOfflineDelay;
     co_return;
   }
@@ -249,7 +249,8 @@ std::vector<library::FileSong> Folder::present_songs() {
 
 Task<Result<void>> Folder::release_copies() {
   KADENZA_CO_TRY_VOID(co_await state_.list.load());
-  KADENZA_CO_TRY(const auto released, co_await context_.in_place.release_duplicates(present_songs(), false));
+  KADENZA_CO_TRY(const auto released,
+                 co_await context_.referenced_songs.release_duplicates(present_songs(), false));
   state_.counts.released_bytes = released.bytes;
   co_return Result<void>();
 }

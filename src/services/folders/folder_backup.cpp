@@ -97,7 +97,7 @@ std::string recovered_path(const library::FileSong& file, const std::optional<co
 /// Holds and the list travel separately, so a folder's node may die when only a file's hold has arrived.
 Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& list, BackupListing& listing,
                                       std::vector<WantedFile>& wanted) {
-  KADENZA_CO_TRY(const auto holds, co_await context.in_place.active_holds(list->id()));
+  KADENZA_CO_TRY(const auto holds, co_await context.referenced_songs.active_holds(list->id()));
   std::map<core::Digest, library::FileSong> unlisted;
   for (const library::FileSong& hold : holds) unlisted.emplace(hold.audio, hold);
   const file_lists::FileVisitor is_named = [&unlisted](const std::string& path, const KnownFile& file) {
@@ -148,7 +148,8 @@ Task<Result<void>> locate_files(const Context& context, std::string folder, Back
   std::vector<library::FileSong> files;
   files.reserve(wanted.size());
   for (const WantedFile& file : wanted) files.push_back(listing.files[file.index].stored);
-  KADENZA_CO_TRY(const auto backup, co_await context.in_place.backup(files, std::move(folder), files));
+  KADENZA_CO_TRY(const auto backup,
+                 co_await context.referenced_songs.backup(files, std::move(folder), files));
   std::vector<std::size_t> of_songs;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     BackupFile& file = listing.files[wanted[i].index];

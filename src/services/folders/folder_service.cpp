@@ -363,7 +363,7 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::reconfigure(FolderSettings 
     const auto folder = running->second;
     FolderState& old = folder->state();
     co_await folder->stop();
-    (void)co_await context_.in_place.flush();
+    (void)co_await context_.referenced_songs.flush();
     (void)co_await old.list.save();
     auto reconsider = [&old] {
       if (!old.cache.retry_other_files()) old.cache.clear();
@@ -390,8 +390,8 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
     return forget_references(state, files[index].first, files[index].second);
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(forget)));
-  KADENZA_CO_TRY_VOID(co_await context_.in_place.flush());
-  context_.in_place.set_offline(state.settings.path, false);
+  KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.flush());
+  context_.referenced_songs.set_offline(state.settings.path, false);
   auto settings = state.settings;
   settings.removed = true;
   co_return co_await store(std::move(settings));

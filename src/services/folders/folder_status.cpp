@@ -195,7 +195,7 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
   const Context& context = folder_.context;
   SharedFileList& list = folder_.list;
   const auto listing = std::make_shared<Listing>();
-  listing->has_holds = context.in_place.has_holds();
+  listing->has_holds = context.referenced_songs.has_holds();
   listing->read_at = context.clock.now();
   const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
     if (is_displaced(path) || path.ends_with('/')) return;
@@ -248,7 +248,8 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
     if (!entry.whole) continue;
     for (const core::FileIdentity& song : entry.whole->second.songs) songs.push_back({song.song, song.file});
   }
-  KADENZA_CO_TRY(auto backup, co_await context.in_place.backup(std::move(songs), id, std::move(files)));
+  KADENZA_CO_TRY(auto backup,
+                 co_await context.referenced_songs.backup(std::move(songs), id, std::move(files)));
 
   std::set<std::uint32_t> confirmed;
   bool forgotten = false;

@@ -234,7 +234,7 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
       damaged_sidecar_ && checked && known != nullptr && !known->deleted && !known->suspect &&
       !known->songs.empty() &&
       held_file(*known).value_or(library::FileSong()).audio == checked->opened->audio() &&
-      context_.in_place.is_referenced(checked->opened->audio());
+      context_.referenced_songs.is_referenced(checked->opened->audio());
   if (checked && checked->suspect) {
     added = *checked->suspect;
   } else if (keeps_songs) {
@@ -341,7 +341,7 @@ void GroupImport::count(const core::UploadOutcome& outcome, bool moved, bool rew
 
 /// Removes a song's cover or lyrics once they are deleted from its file or sidecar. Skipped if sidecars are
 /// not backed up, and in the first scan after a restore: the library may have the only copy.
-Task<Result<void>> GroupImport::drop_deleted_sidecars(library::InPlaceFile& opened,
+Task<Result<void>> GroupImport::drop_deleted_sidecars(library::ReferencedFile& opened,
                                                       const core::UploadOutcome& outcome,
                                                       const core::FileIdentity& was) {
   const core::Song& song = outcome.song;
@@ -360,7 +360,7 @@ Task<Result<void>> GroupImport::drop_deleted_sidecars(library::InPlaceFile& open
 }
 
 Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const Song& song,
-                                                  library::InPlaceFile& opened, bool restore) {
+                                                  library::ReferencedFile& opened, bool restore) {
   const auto deadline = context_.clock.now() + kFileTimeout;
   KADENZA_CO_TRY(auto overrides, co_await overrides_for(song));
   overrides.restore = restore;
@@ -392,7 +392,7 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
   }
   // The owner uploaded this file before a retag. It takes the upload's place, so that it can be restored.
   bool was_uploaded = outcome.same_audio && outcome.song.owner == core::owner_key(scan_.owner) &&
-                      !outcome.song.source && !context_.in_place.is_referenced(outcome.song.audio);
+                      !outcome.song.source && !context_.referenced_songs.is_referenced(outcome.song.audio);
   if (was_uploaded && !outcome.song.removed && outcome.song.audio != opened.audio()) {
     // A corrupt FLAC file keeps the MD5 in its header, so decode it.
     const auto decoded = co_await opened.verify_audio(deadline);

@@ -42,8 +42,9 @@ class GroupImport {
 
   core::Task<void> store_file(std::size_t index, std::vector<const Song*> songs);
   core::Task<core::Result<rules::ingest::KnownFile>> add_in_place(const SeenFile& file, const Song& song,
-                                                                  library::InPlaceFile& opened, bool restore);
-  core::Task<core::Result<void>> drop_deleted_sidecars(library::InPlaceFile& opened,
+                                                                  library::ReferencedFile& opened,
+                                                                  bool restore);
+  core::Task<core::Result<void>> drop_deleted_sidecars(library::ReferencedFile& opened,
                                                        const core::UploadOutcome& outcome,
                                                        const core::FileIdentity& was);
   core::Task<core::Result<rules::ingest::KnownFile>> add_image(const SeenFile& file, core::Digest hash,

@@ -64,7 +64,7 @@ Task<Result<std::size_t>> hold_all_lists(const Context& context) {
     if (!complete) co_return incomplete_list();
     std::size_t absent = 0;
     for (const auto& entry : files) {
-      KADENZA_CO_TRY(const bool held, co_await context.in_place.hold_stored(folder.id, entry.second));
+      KADENZA_CO_TRY(const bool held, co_await context.referenced_songs.hold_stored(folder.id, entry.second));
       absent += held ? 0 : 1;
     }
     if (absent > 0 && folder.node != context.node) {
@@ -99,8 +99,9 @@ void list_file(FolderState& folder, const std::string& path, KnownFile file, cor
 
 Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, rules::ingest::FileStamp stamp) {
   const Context& context = folder.context;
-  KADENZA_CO_TRY(const auto opened, co_await context.in_place.open(folder.file(path), folder.settings.owner,
-                                                                   context.clock.now() + kHashTimeout));
+  KADENZA_CO_TRY(const auto opened,
+                 co_await context.referenced_songs.open(folder.file(path), folder.settings.owner,
+                                                        context.clock.now() + kHashTimeout));
   auto look = [&] { return rules::scanning::regular_file_stamp(folder.absolute(path)); };
   const auto now = co_await core::run_on(context.disk, std::move(look));
   if (now != stamp)
@@ -113,8 +114,8 @@ Task<Result<void>> forget_references(FolderState& folder, std::string path, Know
   const auto held = file_on_disk(file);
   if (file.deleted || !held || held->audio == kept) co_return Result<void>();
   folder.unheld.erase(path);
-  co_return co_await folder.context.in_place.forget(folder.file(path), held->audio,
-                                                    folder.context.deadline());
+  co_return co_await folder.context.referenced_songs.forget(folder.file(path), held->audio,
+                                                            folder.context.deadline());
 }
 
 bool is_listed_elsewhere(const rules::ingest::KnownFiles& known, const std::string& path,
@@ -136,7 +137,7 @@ Task<Result<void>> release_overwritten(FolderState& folder, std::string path, Kn
   const auto files = holds_of(old);
   for (const library::FileSong& file : files) {
     if (needs_hold(successor, file) || is_listed_elsewhere(folder.list->known(), path, file)) continue;
-    KADENZA_CO_TRY_VOID(co_await folder.context.in_place.release(folder.settings.id, file, release));
+    KADENZA_CO_TRY_VOID(co_await folder.context.referenced_songs.release(folder.settings.id, file, release));
   }
   co_return Result<void>();
 }
@@ -149,14 +150,14 @@ Task<Result<void>> mark_lost_files(FolderState& folder, std::map<std::string, li
   files.reserve(deleted.size());
   for (const auto& entry : deleted) files.push_back(entry.second);
   KADENZA_CO_TRY(const auto backup,
-                 co_await context.in_place.backup(no_songs, folder.settings.id, std::move(files)));
+                 co_await context.referenced_songs.backup(no_songs, folder.settings.id, std::move(files)));
   std::size_t next = 0;
   for (const auto& entry : deleted) {
     const auto& audio = entry.second.audio;
-    if (backup.files[next++].readable_as || !backup.complete || context.in_place.is_referenced(audio))
+    if (backup.files[next++].readable_as || !backup.complete || context.referenced_songs.is_referenced(audio))
       continue;
     KADENZA_CO_TRY_VOID(
-        co_await context.in_place.forget(folder.file(entry.first), audio, context.deadline()));
+        co_await context.referenced_songs.forget(folder.file(entry.first), audio, context.deadline()));
   }
   co_return Result<void>();
 }
@@ -211,13 +212,14 @@ Task<Result<void>> take_holds(FolderState& folder) {
   Result<void> outcome;
   listeners::IndexedJob take = [&](std::size_t index) -> Task<Result<void>> {
     if (folder.stopping) co_return core::fail(Errc::kCancelled);
-    auto held = co_await context.in_place.hold(folder.settings.id, folder.file(files[index].first),
+    auto held =
+        co_await context.referenced_songs.hold(folder.settings.id, folder.file(files[index].first),
                                                files[index].second, context.clock.now() + kHashTimeout);
     if (!held) outcome = std::move(held);
     co_return Result<void>();
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(take)));
-  KADENZA_CO_TRY_VOID(co_await context.in_place.flush());
+  KADENZA_CO_TRY_VOID(co_await context.referenced_songs.flush());
   co_return outcome;
 }
 
@@ -227,7 +229,7 @@ Task<void> hold_listed_files(const Context& context) {
   auto look = [&] { return std::filesystem::exists(marker, ignored); };
   bool done = co_await core::run_on(context.blocking, std::move(look));
   for (auto delay = kListRetry.first; !done; delay = kListRetry.next(delay)) {
-    while (!context.in_place.has_holds())
+    while (!context.referenced_songs.has_holds())
       co_await context.timers.sleep_until(context.clock.now() + kListRetry.first);
     const auto folders = co_await hold_all_lists(context);
     done = folders.has_value();

@@ -27,7 +27,7 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   file_lists::FileVisitor note = [&](const std::string& path, const rules::ingest::KnownFile& known) {
     unreferenced.erase(path);
     if (!known.deleted && !known.songs.empty() && !is_cue_image(known) &&
-        !context.in_place.is_referenced(known.songs.front().file))
+        !context.referenced_songs.is_referenced(known.songs.front().file))
       unreferenced.emplace(path, known.songs.front());
   };
   KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_files(context.documents, folder.settings.id,

@@ -32,7 +32,7 @@ core::Task<core::Result<void>> release_files(const Context& context, std::string
     auto named = release;
     named.path = files[index].path;
     named.modified_ns = files[index].modified_ns;
-    return context.in_place.release(folder, files[index].held, std::move(named), own);
+    return context.referenced_songs.release(folder, files[index].held, std::move(named), own);
   };
   co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
 }
@@ -49,7 +49,7 @@ core::Task<core::Result<void>> release_folder(const Context& context, SharedFile
   }
   KADENZA_CO_TRY_VOID(co_await release_files(context, folder.id, std::move(files), release, own));
   // A hold may have reached the other nodes without its entry.
-  co_return co_await context.in_place.release_all(folder.id, release, own);
+  co_return co_await context.referenced_songs.release_all(folder.id, release, own);
 }
 
 core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
@@ -72,7 +72,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
       if (is_cue_image(file)) tracks.insert(song.song);
     }
   }
-  KADENZA_CO_TRY(const auto backup, co_await context.in_place.backup(songs, request.folder, files));
+  KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(songs, request.folder, files));
 
   Pruned pruned;
   if (!request.dry_run) KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));

@@ -61,7 +61,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
               : core::message("folder_empty", "{} has no music, so its disk seems to be offline.", root);
       co_return outcome;
     }
-    context_.in_place.set_offline(folder_.settings.path, false);
+    context_.referenced_songs.set_offline(folder_.settings.path, false);
     KADENZA_CO_TRY_VOID(co_await announce(everything));
     if (!walk_.is_empty()) KADENZA_CO_TRY_VOID(co_await apply(request.full, caught_up));
     if (!walk_.is_empty() || !walk_.structure.directories.empty()) KADENZA_CO_TRY_VOID(co_await finish());
@@ -133,7 +133,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
       return folder_.list->known().find(file.path) != nullptr;
     };
     if (std::ranges::all_of(songs, is_listed)) co_return Result<void>();
-    if (walk_.has_audio) context_.in_place.set_offline(folder_.settings.path, false);
+    if (walk_.has_audio) context_.referenced_songs.set_offline(folder_.settings.path, false);
     co_return incomplete_list();
   }
 

@@ -121,7 +121,7 @@ Task<Result<void>> ScanProgress::mark_deleted(std::string path) {
 
 Task<Result<void>> ScanProgress::checkpoint() {
   const auto changes = std::exchange(results, {});
-  KADENZA_CO_TRY_VOID(co_await folder.context.in_place.flush());
+  KADENZA_CO_TRY_VOID(co_await folder.context.referenced_songs.flush());
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
   auto write = [this, &changes] { return folder.cache.apply(changes); };
   co_return co_await core::run_on(folder.context.blocking, std::move(write));

@@ -40,8 +40,8 @@ Task<Result<std::vector<std::string>>> scrub_folder(FolderState& folder, std::ch
   std::vector<std::string> changed;
   for (const auto& file : due) {
     const auto began = context.clock.now();
-    auto opened =
-        co_await context.in_place.open(folder.file(file.first), folder.settings.owner, began + kFileTimeout);
+    auto opened = co_await context.referenced_songs.open(folder.file(file.first), folder.settings.owner,
+                                                         began + kFileTimeout);
     if (!opened || std::exchange(*opened, nullptr)->audio() != file.second) changed.push_back(file.first);
     co_await context.timers.sleep_until(context.clock.now() + (context.clock.now() - began));
   }

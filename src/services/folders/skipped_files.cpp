@@ -65,11 +65,11 @@ Task<Result<void>> postpone_restless_files(ScanProgress& scan) {
   if (restless.empty()) co_return Result<void>();
   const std::vector<library::FileSong> no_songs;
   KADENZA_CO_TRY(const auto backup,
-                 co_await folder.context.in_place.backup(no_songs, folder.settings.id, last));
+                 co_await folder.context.referenced_songs.backup(no_songs, folder.settings.id, last));
   for (std::size_t i = 0; i < restless.size(); ++i) {
     if (backup.files[i].copies == 0) continue;
-    KADENZA_CO_TRY_VOID(co_await folder.context.in_place.forget(folder.file(restless[i].path), last[i].audio,
-                                                                folder.context.deadline()));
+    KADENZA_CO_TRY_VOID(co_await folder.context.referenced_songs.forget(
+        folder.file(restless[i].path), last[i].audio, folder.context.deadline()));
     postpone(restless[i]);
   }
   co_return Result<void>();

@@ -55,7 +55,7 @@ std::optional<KnownFile> moved_to(const ScanProgress& scan, const std::string& p
 
 /// Has the next scan read the other files of a song whose file is gone, so that one of them can take over.
 Task<Result<void>> promote_other_rips(ScanProgress& scan, core::FileIdentity gone) {
-  if (scan.folder.context.in_place.is_referenced(gone.file)) co_return Result<void>();
+  if (scan.folder.context.referenced_songs.is_referenced(gone.file)) co_return Result<void>();
   core::LookupRequest lookup;
   lookup.songs.push_back(gone.song);
   KADENZA_CO_TRY(const auto found, co_await scan.folder.context.library.lookup(

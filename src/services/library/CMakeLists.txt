@@ -6,7 +6,7 @@ kadenza_library(kadenza_services_copies HOT
   LINK kadenza_core kadenza_services_blobs)
 
 kadenza_library(kadenza_services_editing
-  SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/in_place_songs.cpp
+  SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/reference_editing.cpp
           editing/conflicts.cpp editing/joined_rows.cpp editing/maintenance.cpp editing/matching.cpp copy_count.cpp
           health_check.cpp holds/alternates.cpp holds/expiry.cpp holds/folder_holds.cpp holds/held_copy_counter.cpp
           holds/library_trash.cpp

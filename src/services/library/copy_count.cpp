@@ -25,7 +25,7 @@ CopyCount count_copies(std::span<const std::uint64_t> fingerprints, std::span<co
       if (!std::ranges::binary_search(listed.copies, fingerprint)) continue;
       known = true;
       readable |= !std::ranges::binary_search(listed.offline, fingerprint);
-      stored |= !std::ranges::binary_search(listed.in_place, fingerprint);
+      stored |= !std::ranges::binary_search(listed.by_reference, fingerprint);
     }
     if (stored) {
       count.stored.push_back(index);

@@ -19,10 +19,10 @@ class IncomingFile : public IncomingSong {
   virtual std::vector<core::Digest> chunks() const = 0;
   /// Refers to the file without storing a record, as commit() does with one.
   virtual core::Task<core::Result<void>> refer() = 0;
-  /// As in InPlaceFile.
+  /// As in ReferencedFile.
   virtual core::Task<core::Result<void>> verify_audio(core::Deadline deadline) = 0;
 
-  bool is_in_place() const final { return true; }
+  bool is_reference() const final { return true; }
   core::Task<core::Result<void>> write(std::span<const std::uint8_t> /*bytes*/,
                                        core::Deadline /*deadline*/) final {
     co_return core::fail(core::Errc::kInvalidArgument, "a file in a library folder is read-only");
@@ -48,7 +48,7 @@ class FileReferences {
 
   virtual ~FileReferences() = default;
 
-  // As in InPlaceSongs.
+  // As in ReferencedSongs.
   virtual core::Result<void> check_level() const = 0;
   virtual core::Task<core::Result<std::shared_ptr<IncomingFile>>> open(blobs::FolderFile file,
                                                                        std::string owner,

@@ -160,10 +160,10 @@ core::Task<NodeInventory> own_inventory(SongStore& songs) {
   own.node.counted = referenced.has_value();
   if (!referenced) co_return own;
   std::ranges::set_difference(referenced->unavailable, own.copies, std::back_inserter(own.offline));
-  own.in_place = own.offline;
-  std::ranges::set_difference(referenced->available, own.copies, std::back_inserter(own.in_place));
-  std::ranges::sort(own.in_place);
-  own.copies.insert(own.copies.end(), own.in_place.begin(), own.in_place.end());
+  own.by_reference = own.offline;
+  std::ranges::set_difference(referenced->available, own.copies, std::back_inserter(own.by_reference));
+  std::ranges::sort(own.by_reference);
+  own.copies.insert(own.copies.end(), own.by_reference.begin(), own.by_reference.end());
   std::ranges::sort(own.copies);
   co_return own;
 }

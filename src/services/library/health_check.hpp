@@ -22,8 +22,8 @@ inline constexpr std::size_t kOnlyHereNamesMax = 100;
 struct NodeInventory {
   core::NodeHealth node;  ///< without its numbers of songs and files
   Inventory copies;
-  Inventory in_place = {};  ///< those of `copies` that are only files in a library folder
-  Inventory offline = {};   ///< those of `in_place` that cannot be read now
+  Inventory by_reference = {};  ///< those of `copies` that are only files in a library folder
+  Inventory offline = {};       ///< those of `by_reference` that cannot be read now
 };
 using ListNodes = std::function<core::Task<std::vector<NodeInventory>>()>;
 

@@ -13,8 +13,8 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "services/library/editing/filed_upload.hpp"
-#include "services/library/editing/in_place_songs.hpp"
 #include "services/library/editing/maintenance.hpp"
+#include "services/library/editing/reference_editing.hpp"
 #include "services/library/image_type.hpp"
 #include "services/library/local_audio_stream.hpp"
 #include "services/library/local_song_store.hpp"
@@ -83,7 +83,7 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store,
       replication(song_store, *options.clock),
       editing(std::make_shared<const Editing>(Editing{song_store, rows, replication, *options.clock})),
       editor(editing),
-      in_place(make_in_place_songs(editing)),
+      referenced_songs(make_referenced_songs(editing)),
       maintenance(boost::asio::make_strand(options.io)),
       recovery({options.data, *file, records, sidecars, blobs, *reference_store, references, writer, orphans,
                 documents, [this](const std::stop_token& stop) { return rows.reconcile_sidecars(stop); }}) {}
@@ -159,7 +159,7 @@ Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
 }
 
 Result<blobs::DiskFile> LocalLibrary::Parts::open_audio(const core::Digest& audio) {
-  if (!folder_files.is_in_place(audio)) return blobs.open_blob(audio);
+  if (!folder_files.is_reference(audio)) return blobs.open_blob(audio);
   KADENZA_TRY(auto opened, blobs::ReferenceStore::Reader(*reference_store, audio).open());
   return std::move(opened.file);
 }
@@ -195,8 +195,8 @@ SongStore& LocalLibrary::songs() {
   return parts_->song_store;
 }
 
-InPlaceSongs& LocalLibrary::in_place() {
-  return *parts_->in_place;
+ReferencedSongs& LocalLibrary::referenced_songs() {
+  return *parts_->referenced_songs;
 }
 
 RowStore& LocalLibrary::rows() {
@@ -285,9 +285,9 @@ core::Task<Result<core::Song>> LocalLibrary::find_uploaded(core::Digest audio, c
                                                            core::Deadline deadline) {
   auto song = co_await known_upload(audio, std::move(overrides), deadline);
   if (!song || song->removed) co_return song;
-  auto look = [this, audio] { return parts_->folder_files.is_in_place(audio); };
-  const bool in_place = co_await core::run_on(parts_->options.audio, std::move(look));
-  if (in_place) co_return core::fail(Errc::kNotFound, "only a library folder has this file");
+  auto look = [this, audio] { return parts_->folder_files.is_reference(audio); };
+  const bool by_reference = co_await core::run_on(parts_->options.audio, std::move(look));
+  if (by_reference) co_return core::fail(Errc::kNotFound, "only a library folder has this file");
   const bool whole = co_await has_whole_copy(parts_->song_store, *song, *parts_->options.clock, deadline);
   if (!whole) co_return core::fail(Errc::kNotFound, "the stored copy of this song is incomplete");
   co_return song;
@@ -317,7 +317,7 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open
     if (found->song.audio != audio.value_or(found->song.audio)) {
       return core::fail(Errc::kNotFound, "the song has different audio on this node");
     }
-    if (folder_files.is_in_place(found->song.audio)) {
+    if (folder_files.is_reference(found->song.audio)) {
       KADENZA_TRY_VOID(check_inside(range, found->song.size));
       return folder_files.stream(std::move(found), range);
     }

@@ -26,7 +26,7 @@ class ShardIndex;
 
 namespace kadenza::services::library {
 
-class InPlaceSongs;
+class ReferencedSongs;
 class SongStore;
 class RowStore;
 
@@ -54,7 +54,7 @@ class LocalLibrary final : public core::MusicLibrary {
     /// Whether the cluster has feature level 3. Null: it has.
     std::function<bool()> is_partition_tolerant;
     /// Fails while the cluster lacks feature level 5. Null: it never does.
-    std::function<core::Result<void>()> check_in_place = {};
+    std::function<core::Result<void>()> check_referenced = {};
     /// Likewise for feature level 7.
     std::function<core::Result<void>()> check_imported_history = {};
     /// Likewise for feature level 8. Also called during open().
@@ -83,7 +83,7 @@ class LocalLibrary final : public core::MusicLibrary {
   /// The same songs, as the distributed layer stores and reads them. Lives as long as the library.
   SongStore& songs();
   /// Library folders on a standalone node. Lives as long as the library.
-  InPlaceSongs& in_place();
+  ReferencedSongs& referenced_songs();
   /// For folder uploads. Lives as long as the library.
   rules::ingest::MediaReader& ingest();
 

@@ -39,8 +39,8 @@ std::unexpected<core::Error> changed_while_read() {
 }
 
 /// Hashes in pieces, so that a hung mount is noticed within a piece.
-Result<blobs::BlobInfo> hash_in_place(const blobs::ReferenceStore::OpenFile& opened,
-                                      const std::function<Result<void>()>& between) {
+Result<blobs::BlobInfo> hash_referenced(const blobs::ReferenceStore::OpenFile& opened,
+                                        const std::function<Result<void>()>& between) {
   const auto size = opened.version.size;
   const auto hasher = std::make_shared<blobs::ChunkHasher>();
   for (std::uint64_t offset = 0; offset < size; offset += kHashedAtOnce) {
@@ -225,7 +225,7 @@ void LocalReferences::join() {
 }
 
 Result<void> LocalReferences::check_level() const {
-  return library_.options.check_in_place ? library_.options.check_in_place() : Result<void>();
+  return library_.options.check_referenced ? library_.options.check_referenced() : Result<void>();
 }
 
 Task<Result<std::shared_ptr<IncomingFile>>> LocalReferences::open(blobs::FolderFile file, std::string owner,
@@ -241,7 +241,7 @@ Task<Result<std::shared_ptr<IncomingFile>>> LocalReferences::open(blobs::FolderF
           Errc::kTooLarge,
           core::message("file_too_large", "the file exceeds this node's size limit of {} bytes", limit));
     }
-    KADENZA_TRY(auto info, hash_in_place(opened, between));
+    KADENZA_TRY(auto info, hash_referenced(opened, between));
     return std::make_shared<File>(library_, std::move(file), std::move(opened), std::move(info),
                                   std::move(owner));
   };
@@ -322,7 +322,7 @@ Task<Result<FileReferences::Listing>> LocalReferences::inventory() {
   co_return co_await core::run_on(library_.options.blocking, std::move(work));
 }
 
-bool LocalReferences::is_in_place(const core::Digest& audio) const {
+bool LocalReferences::is_reference(const core::Digest& audio) const {
   return library_.reference_store->contains(audio) && !library_.blobs.contains(audio);
 }
 

@@ -46,7 +46,7 @@ class LocalReferences final : public FileReferences {
 
   // These block.
   /// Whether this audio is read from a library folder.
-  bool is_in_place(const core::Digest& audio) const;
+  bool is_reference(const core::Digest& audio) const;
   /// A stream over a range that lies inside the song.
   core::Result<std::unique_ptr<core::AudioStream>> stream(std::shared_ptr<const core::SongRecord> record,
                                                           core::ByteRange range);

@@ -149,7 +149,7 @@ Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t fi
     const auto cover = there(library_.blobs.read_all(*record->song.cover, kCoverBytesMax));
     return cover ? Result<void>() : std::unexpected(cover.error());
   };
-  if (library_.folder_files.is_in_place(record->song.audio)) {
+  if (library_.folder_files.is_reference(record->song.audio)) {
     KADENZA_TRY_VOID(library_.folder_files.verify_chunks(*record, first, count));
     return verify_cover();
   }
@@ -275,22 +275,23 @@ Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Dige
 core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
   auto work = [this, record = std::move(record)] {
     const auto& song = record.song;
-    const bool in_place = library_.folder_files.is_in_place(song.audio);
-    if (!in_place && !library_.blobs.contains(song.audio)) return false;
+    const bool by_reference = library_.folder_files.is_reference(song.audio);
+    if (!by_reference && !library_.blobs.contains(song.audio)) return false;
     const bool is_hold = core::Hold::of(song).has_value();
     if (is_hold) library_.analyser.note_arrival();  // the backup waits for holds, and not for loudness
     std::optional<BlobReferences::Pin> cover_pin;
     if (song.cover) cover_pin.emplace(library_.references, *song.cover);
-    if (in_place) {
+    if (by_reference) {
       const auto held = library_.record(song.id);
       // Another version of the record, for the file that is referenced already.
       if (held && (*held)->song.audio == song.audio && (*held)->song.cover == song.cover)
         return library_.writer.store({song, (*held)->chunks, {}}, OnConflict::kMerge).has_value();
     }
-    if (in_place ? !is_hold || !formats::has_all_chunks(record) : library_.references.is_arriving(song.audio))
+    if (by_reference ? !is_hold || !formats::has_all_chunks(record)
+                     : library_.references.is_arriving(song.audio))
       return false;
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
-    if (in_place) return library_.writer.store(record, OnConflict::kMerge).has_value();
+    if (by_reference) return library_.writer.store(record, OnConflict::kMerge).has_value();
     return library_.orphans.adopt(record).value_or(false);
   };
   co_return co_await core::run_on(library_.options.audio, std::move(work));

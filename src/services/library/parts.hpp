@@ -19,7 +19,6 @@
 #include "services/library/blob_references.hpp"
 #include "services/library/burst_reads.hpp"
 #include "services/library/editing/editor.hpp"
-#include "services/library/in_place.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/local_references.hpp"
 #include "services/library/local_replication.hpp"
@@ -27,6 +26,7 @@
 #include "services/library/local_search.hpp"
 #include "services/library/local_song_store.hpp"
 #include "services/library/recovery/recovery.hpp"
+#include "services/library/referenced_songs.hpp"
 #include "services/library/short_calls.hpp"
 #include "services/library/verified_chunks.hpp"
 #include "services/media/ingest_media.hpp"
@@ -103,7 +103,7 @@ struct LocalLibrary::Parts {
   LocalReplication replication;
   const std::shared_ptr<const Editing> editing;
   Editor editor;
-  const std::unique_ptr<InPlaceSongs> in_place;
+  const std::unique_ptr<ReferencedSongs> referenced_songs;
   core::SystemClock system_clock;
   core::SystemTimers timers;
   core::Background maintenance;

@@ -70,7 +70,7 @@ class IncomingSong {
   virtual ~IncomingSong() = default;
 
   /// The bytes are a file in a library folder, which commit() refers to and may do so more than once.
-  virtual bool is_in_place() const { return false; }
+  virtual bool is_reference() const { return false; }
 
   virtual core::Task<core::Result<void>> write(std::span<const std::uint8_t> bytes,
                                                core::Deadline deadline) = 0;

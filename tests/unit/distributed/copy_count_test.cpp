@@ -55,7 +55,7 @@ class CopyCounts : public ::testing::Test {
       list.insert(std::ranges::lower_bound(list, fingerprint), fingerprint);
     };
     add(nodes_[node].copies);
-    if (as != As::kStored) add(nodes_[node].in_place);
+    if (as != As::kStored) add(nodes_[node].by_reference);
     if (as == As::kOfflineReference) add(nodes_[node].offline);
   }
 

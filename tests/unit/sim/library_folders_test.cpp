@@ -144,7 +144,7 @@ TEST_F(FolderCluster, AFileThatAWrongClockDatedCanBeScannedElsewhere) {
   world_->set_clocks_right();
   ASSERT_TRUE(eventually(5s, [this] { return songs(1).size() == 1; }));
   scan(1);
-  EXPECT_TRUE(host(1).disk.in_place(songs(1).front().id));
+  EXPECT_TRUE(host(1).disk.by_reference(songs(1).front().id));
 }
 
 TEST_F(FolderCluster, AnotherNodesFileIsBackedUpWhenTheSourcesCannotBeRead) {
@@ -183,10 +183,10 @@ TEST_F(FolderCluster, AnOfflineFolderIsReplacedOnlyAfterTheGracePeriod) {
 
   std::vector<services::library::FileSong> files;
   for (const auto& song : songs()) files.push_back({song.id, song.audio});
-  auto& in_place = host(0).running()->in_place();
-  EXPECT_EQ(await(in_place.release_duplicates(files, false))->kept, 3U);
+  auto& referenced_songs = host(0).running()->referenced_songs();
+  EXPECT_EQ(await(referenced_songs.release_duplicates(files, false))->kept, 3U);
   folder_->offline = false;
-  EXPECT_EQ(await(in_place.release_duplicates(files, false))->songs, 3U);
+  EXPECT_EQ(await(referenced_songs.release_duplicates(files, false))->songs, 3U);
   world_->run_for(3min);
   EXPECT_EQ(stored_on(0), 0U);
 }

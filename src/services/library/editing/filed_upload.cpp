@@ -156,8 +156,8 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
 /// that it loses to any concurrent replacement, and is then kept as an alternate.
 Task<Result<Song>> FiledUpload::mark_as_uploaded(Song row) {
   auto record = core::as_stored(row);
-  if (!record.source || row.removed || row.audio != examined_.record.song.audio || incoming_->is_in_place() ||
-      !editing_->songs.has_holds())
+  if (!record.source || row.removed || row.audio != examined_.record.song.audio ||
+      incoming_->is_reference() || !editing_->songs.has_holds())
     co_return row;
   record.source.reset();
   ++record.stamp;
@@ -383,7 +383,7 @@ FiledUpload::Outcome FiledUpload::replace(Song existing) {
 /// Each replica has kept the file as an alternate. Only a person's replacement, or the removal that came
 /// before, moves it on to the trash.
 Task<Result<void>> FiledUpload::release_replaced(Song replaced) {
-  const bool deliberate = (overrides_.replace || overrides_.update) && !incoming_->is_in_place() &&
+  const bool deliberate = (overrides_.replace || overrides_.update) && !incoming_->is_reference() &&
                           !(expected_ && expected_->keep_current);
   auto release = core::release_of(replaced);
   if (!editing_->songs.has_holds() || (!release && !deliberate)) co_return Result<void>();
@@ -411,7 +411,7 @@ FiledUpload::Outcome FiledUpload::store_as(Song song) {
   }
   stored.record.song = std::move(song);
   auto bytes = incoming_;
-  if (std::exchange(offered_, true) && !incoming_->is_in_place()) {
+  if (std::exchange(offered_, true) && !incoming_->is_reference()) {
     RangeReader read = [this](core::ByteRange range) { return incoming_->read(range); };
     KADENZA_CO_TRY(bytes, co_await receive_copy(*editing_, SongStore::Purpose::replica(),
                                                 stored.record.song.size, std::move(read), deadline_));

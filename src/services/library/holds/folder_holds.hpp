@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "services/library/editing/editing.hpp"
-#include "services/library/in_place.hpp"
+#include "services/library/referenced_songs.hpp"
 
-/// The holds of library folders, as InPlaceSongs describes them. They are committed on this node alone, and
-/// repair makes the other copies. Threading as in editing.hpp.
+/// The holds of library folders, as ReferencedSongs describes them. They are committed on this node alone,
+/// and repair makes the other copies. Threading as in editing.hpp.
 namespace kadenza::services::library {
 
 core::Task<core::Result<void>> take_hold(const Editing& editing, std::string folder, FolderFile file,

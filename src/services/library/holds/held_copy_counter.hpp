@@ -9,11 +9,11 @@
 
 #include "services/library/editing/editing.hpp"
 #include "services/library/health_check.hpp"
-#include "services/library/in_place.hpp"
+#include "services/library/referenced_songs.hpp"
 
 namespace kadenza::services::library {
 
-/// Counts the copies of a folder's files, for InPlaceSongs::backup(). Copies are counted anew each time.
+/// Counts the copies of a folder's files, for ReferencedSongs::backup(). Copies are counted anew each time.
 /// Reading the holds' rows would take most of that time, so which of them are active is remembered until the
 /// catalogue or the folder's files change. Thread-safe; `editing` outlives it.
 class HeldCopyCounter {

@@ -135,7 +135,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
     store_.emplace(library_->documents(), clock_, ++writer_);
     listeners_.emplace(listeners::StoredListeners::Dependencies{*store_, *library_, clock_, random_, {}});
     Context context{.library = *library_,
-                    .in_place = library_->in_place(),
+                    .referenced_songs = library_->referenced_songs(),
                     .media = library_->ingest(),
                     .documents = *store_,
                     .listeners = *listeners_,

@@ -6,14 +6,14 @@
 
 #include "services/library/editing/editing.hpp"
 #include "services/library/health_check.hpp"
-#include "services/library/in_place.hpp"
+#include "services/library/referenced_songs.hpp"
 
 namespace kadenza::services::library {
 
 /// What songs in place need of a cluster. Thread-safe.
-class InPlaceCluster {
+class ReferenceReplicas {
  public:
-  virtual ~InPlaceCluster() = default;
+  virtual ~ReferenceReplicas() = default;
 
   virtual core::NodeId self() const = 0;
   virtual std::uint32_t replicas() const = 0;
@@ -29,9 +29,9 @@ class InPlaceCluster {
 };
 
 /// `editing->songs` must have references. A standalone node gives neither `cluster` nor `list_nodes`.
-std::unique_ptr<InPlaceSongs> make_in_place_songs(std::shared_ptr<const Editing> editing,
-                                                  std::shared_ptr<InPlaceCluster> cluster = nullptr,
-                                                  ListNodes list_nodes = {});
+std::unique_ptr<ReferencedSongs> make_referenced_songs(std::shared_ptr<const Editing> editing,
+                                                       std::shared_ptr<ReferenceReplicas> cluster = nullptr,
+                                                       ListNodes list_nodes = {});
 
 /// kNotFound, for the audio of a song that is marked missing.
 core::Error missing_song_error();

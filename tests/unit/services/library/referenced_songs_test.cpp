@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "services/library/in_place.hpp"
+#include "services/library/referenced_songs.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -24,18 +24,18 @@ namespace fs = std::filesystem;
 using core::Errc;
 using core::Result;
 
-class InPlaceTest : public kadenza::testing::LocalLibraryTest<core::SystemClock> {
+class ReferencedSongsTest : public kadenza::testing::LocalLibraryTest<core::SystemClock> {
  protected:
   using Bytes = std::vector<std::uint8_t>;
   static constexpr core::Deadline kNoDeadline = core::Deadline::max();
 
-  InPlaceTest() {
+  ReferencedSongsTest() {
     write("notes.txt", {1});
     open();
   }
-  ~InPlaceTest() override { close(); }
+  ~ReferencedSongsTest() override { close(); }
 
-  InPlaceSongs& songs() { return library_->in_place(); }
+  ReferencedSongs& songs() { return library_->referenced_songs(); }
   FolderFile file(const std::string& name) const { return {music_, name}; }
   /// In the same inode, as taggers do.
   void write(const std::string& name, const Bytes& bytes) const {
@@ -96,7 +96,7 @@ class InPlaceTest : public kadenza::testing::LocalLibraryTest<core::SystemClock>
   const Bytes tone_ = kadenza::testing::make_wav(440, 5);
 };
 
-TEST_F(InPlaceTest, TakesNoCapacityAndSurvivesARestartAndARebuild) {
+TEST_F(ReferencedSongsTest, TakesNoCapacityAndSurvivesARestartAndARebuild) {
   close();
   open({.capacity = 1000});
   const auto song = add("a.wav", tone_);
@@ -115,7 +115,7 @@ TEST_F(InPlaceTest, TakesNoCapacityAndSurvivesARestartAndARebuild) {
   EXPECT_EQ(play(song), tone_);
 }
 
-TEST_F(InPlaceTest, AFileThatChangesDuringPlaybackYieldsNoWrongByteAndIsLeftAlone) {
+TEST_F(ReferencedSongsTest, AFileThatChangesDuringPlaybackYieldsNoWrongByteAndIsLeftAlone) {
   const auto song = add("a.wav", tone_);
   ASSERT_EQ(play(song), tone_);
   const auto stream = await(library_->open(song.id, song.audio, {0, song.size}, kNoDeadline));
@@ -133,7 +133,7 @@ TEST_F(InPlaceTest, AFileThatChangesDuringPlaybackYieldsNoWrongByteAndIsLeftAlon
   EXPECT_EQ(play(song), tone_);
 }
 
-TEST_F(InPlaceTest, AnotherPathTakesOverInTheMiddleOfAStream) {
+TEST_F(ReferencedSongsTest, AnotherPathTakesOverInTheMiddleOfAStream) {
   const auto song = add("a.wav", tone_);
   EXPECT_EQ(add("b.wav", tone_).id, song.id);
   write("a.wav", changed());
@@ -145,7 +145,7 @@ TEST_F(InPlaceTest, AnotherPathTakesOverInTheMiddleOfAStream) {
   EXPECT_EQ(play(song), tone_);
 }
 
-TEST_F(InPlaceTest, ADeletedFileIsMissingUntilItReturns) {
+TEST_F(ReferencedSongsTest, ADeletedFileIsMissingUntilItReturns) {
   auto with_cover = names();
   with_cover.cover = core::Image{"image/png", {1, 2, 3}};
   const auto song = add("a.wav", tone_, with_cover);
@@ -163,7 +163,7 @@ TEST_F(InPlaceTest, ADeletedFileIsMissingUntilItReturns) {
   EXPECT_FALSE(row(song).missing);
 }
 
-TEST_F(InPlaceTest, AnEmptyFolderIsOfflineAndLosesNothing) {
+TEST_F(ReferencedSongsTest, AnEmptyFolderIsOfflineAndLosesNothing) {
   const auto song = add("a.wav", tone_);
   fs::rename(music_, home_.path() / "unmounted");
   fs::create_directory(music_);
@@ -174,7 +174,7 @@ TEST_F(InPlaceTest, AnEmptyFolderIsOfflineAndLosesNothing) {
   EXPECT_EQ(play(song), tone_);
 }
 
-TEST_F(InPlaceTest, AChangedFileReplacesOnlyItsOwnPreviousVersion) {
+TEST_F(ReferencedSongsTest, AChangedFileReplacesOnlyItsOwnPreviousVersion) {
   const auto song = add("a.wav", tone_);
   write("a.wav", changed());
   const auto by_other = await(songs().open(file("a.wav"), "ben", kNoDeadline));
@@ -193,7 +193,7 @@ TEST_F(InPlaceTest, AChangedFileReplacesOnlyItsOwnPreviousVersion) {
   EXPECT_EQ(await(not_owner.value()->replace(song.id, renewed.audio, false, kNoDeadline))->generation, 1U);
 }
 
-TEST_F(InPlaceTest, ADuplicateIsReleasedOnlyForAWholeIndependentFile) {
+TEST_F(ReferencedSongsTest, ADuplicateIsReleasedOnlyForAWholeIndependentFile) {
   const auto song = upload(tone_);
   EXPECT_EQ(add("a.wav", tone_).id, song.id);
   const std::vector<FileSong> files{{song.id, song.audio}};
@@ -215,7 +215,7 @@ TEST_F(InPlaceTest, ADuplicateIsReleasedOnlyForAWholeIndependentFile) {
   EXPECT_EQ(play(song), tone_);
 }
 
-TEST_F(InPlaceTest, RepeatedCountsOfALargeFolderFollowItsHolds) {
+TEST_F(ReferencedSongsTest, RepeatedCountsOfALargeFolderFollowItsHolds) {
   const auto song = upload(tone_);
   add("a.wav", tone_);
   const FileSong held{song.id, song.audio, song.size};
@@ -236,7 +236,7 @@ TEST_F(InPlaceTest, RepeatedCountsOfALargeFolderFollowItsHolds) {
   EXPECT_FALSE(count().back().held);
 }
 
-TEST_F(InPlaceTest, RefusesWhatIsNoStableFileAndWaitsForTheFeatureLevel) {
+TEST_F(ReferencedSongsTest, RefusesWhatIsNoStableFileAndWaitsForTheFeatureLevel) {
   ASSERT_EQ(::mkfifo((music_ / "pipe.wav").c_str(), 0600), 0);
   EXPECT_EQ(await(songs().open(file("pipe.wav"), "ana", kNoDeadline)).error().code, Errc::kNotFound);
   write("a.wav", tone_);
@@ -246,7 +246,7 @@ TEST_F(InPlaceTest, RefusesWhatIsNoStableFileAndWaitsForTheFeatureLevel) {
     EXPECT_EQ(await(opened.value()->add(names(), kNoDeadline)).error().code, Errc::kConflict);
   }
   close();
-  open({.check_in_place = []() -> Result<void> { return core::fail(Errc::kUnavailable, "level 4"); }});
+  open({.check_referenced = []() -> Result<void> { return core::fail(Errc::kUnavailable, "level 4"); }});
   EXPECT_EQ(await(songs().open(file("a.wav"), "ana", kNoDeadline)).error().code, Errc::kUnavailable);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "services/library/editing/in_place_songs.hpp"
+#include "services/library/editing/reference_editing.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -39,13 +39,13 @@ constexpr auto kAudioLockTimeout = std::chrono::minutes(10);
 /// Lets an upload's logic run without other nodes: it stores here alone, and waits for no quorum.
 class WithoutQuorum final : public Replication {
  public:
-  WithoutQuorum(std::shared_ptr<const Editing> base, std::shared_ptr<InPlaceCluster> cluster)
+  WithoutQuorum(std::shared_ptr<const Editing> base, std::shared_ptr<ReferenceReplicas> cluster)
       : base_(std::move(base)), cluster_(std::move(cluster)) {
     while (locks_.size() < kAudioLocks) locks_.emplace_back(1);
   }
 
   const Editing& editing() const { return editing_; }
-  InPlaceCluster* cluster() const { return cluster_.get(); }
+  ReferenceReplicas* cluster() const { return cluster_.get(); }
   /// Keeps a file that goes from taking the record along while another file with its bytes arrives.
   Task<Result<core::Semaphore::Permit>> lock(const core::Digest& audio) const {
     return locks_[audio.bytes[0] % kAudioLocks].acquire(kAudioLockTimeout);
@@ -67,7 +67,7 @@ class WithoutQuorum final : public Replication {
     }
     if (known && !replaces) {
       song.first_stored = row->first_stored;
-    } else if (bytes->is_in_place()) {
+    } else if (bytes->is_reference()) {
       song.source = cluster_ ? std::optional(cluster_->self()) : std::nullopt;
     }
     if (song.first_stored == core::WallTime{})
@@ -116,7 +116,7 @@ class WithoutQuorum final : public Replication {
 
  private:
   const std::shared_ptr<const Editing> base_;
-  const std::shared_ptr<InPlaceCluster> cluster_;
+  const std::shared_ptr<ReferenceReplicas> cluster_;
   mutable std::deque<core::Semaphore> locks_;
   const Editing editing_{base_->songs, base_->rows, *this, base_->clock};
 };
@@ -158,7 +158,7 @@ Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core:
   co_return Result<void>();
 }
 
-class OpenedFile final : public InPlaceFile {
+class OpenedFile final : public ReferencedFile {
  public:
   OpenedFile(std::shared_ptr<WithoutQuorum> node, std::shared_ptr<IncomingFile> file, FolderFile place,
              std::string owner)
@@ -286,15 +286,15 @@ class OpenedFile final : public InPlaceFile {
   std::optional<core::Digest> stream_;  ///< once examined
 };
 
-class FolderSongs final : public InPlaceSongs {
+class FolderSongs final : public ReferencedSongs {
  public:
   FolderSongs(std::shared_ptr<WithoutQuorum> node, ListNodes list_nodes)
       : node_(std::move(node)), list_nodes_(std::move(list_nodes)) {}
 
   Result<void> check_level() const override { return references().check_level(); }
 
-  Task<Result<std::unique_ptr<InPlaceFile>>> open(FolderFile file, std::string owner,
-                                                  core::Deadline deadline) override {
+  Task<Result<std::unique_ptr<ReferencedFile>>> open(FolderFile file, std::string owner,
+                                                     core::Deadline deadline) override {
     KADENZA_CO_TRY_VOID(check_level());
     KADENZA_CO_TRY(auto incoming, co_await references().open(file, owner, deadline));
     co_return std::make_unique<OpenedFile>(node_, std::move(incoming), std::move(file), std::move(owner));
@@ -467,9 +467,9 @@ class FolderSongs final : public InPlaceSongs {
 
 }  // namespace
 
-std::unique_ptr<InPlaceSongs> make_in_place_songs(std::shared_ptr<const Editing> editing,
-                                                  std::shared_ptr<InPlaceCluster> cluster,
-                                                  ListNodes list_nodes) {
+std::unique_ptr<ReferencedSongs> make_referenced_songs(std::shared_ptr<const Editing> editing,
+                                                       std::shared_ptr<ReferenceReplicas> cluster,
+                                                       ListNodes list_nodes) {
   return std::make_unique<FolderSongs>(
       std::make_shared<WithoutQuorum>(std::move(editing), std::move(cluster)), std::move(list_nodes));
 }

@@ -22,9 +22,9 @@ using blobs::FolderFile;
 
 /// A file of a library folder that has been hashed. One owner, one call at a time. Calls fail with kConflict
 /// if the file has changed since it was opened, and with kUnavailable if its folder is offline.
-class InPlaceFile {
+class ReferencedFile {
  public:
-  virtual ~InPlaceFile() = default;
+  virtual ~ReferencedFile() = default;
 
   /// SHA-256 of the file.
   virtual core::Digest audio() const = 0;
@@ -86,9 +86,9 @@ struct Released {
 
 /// Thread-safe, as core::MusicLibrary is. Concurrent calls share database commits, so a scan should keep
 /// about 32 files in flight.
-class InPlaceSongs {
+class ReferencedSongs {
  public:
-  virtual ~InPlaceSongs() = default;
+  virtual ~ReferencedSongs() = default;
 
   /// Fails while the cluster lacks feature level 5, and so does open(). Never blocks.
   virtual core::Result<void> check_level() const = 0;
@@ -96,8 +96,8 @@ class InPlaceSongs {
   /// Reads and hashes the file. `owner` is a core::owner_key(). kNotFound if it is gone or no regular file;
   /// kForbidden if it is unreadable; kTooLarge above 4 GiB; kUnavailable
   /// if the folder is offline.
-  virtual core::Task<core::Result<std::unique_ptr<InPlaceFile>>> open(FolderFile file, std::string owner,
-                                                                      core::Deadline deadline) = 0;
+  virtual core::Task<core::Result<std::unique_ptr<ReferencedFile>>> open(FolderFile file, std::string owner,
+                                                                         core::Deadline deadline) = 0;
   /// Makes the references that were added or forgotten so far durable. Call it before saving a file list.
   virtual core::Task<core::Result<void>> flush() = 0;
   /// Whether some file is referenced for this audio. Never blocks. A known file for which it is false, as
