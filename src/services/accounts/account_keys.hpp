@@ -25,7 +25,7 @@ class AccountKeys {
 
   /// Starts with one random key.
   AccountKeys();
-  /// Newest first; at least one.
+  /// Replaces the keys. `keys` must not be empty, and has the current key first.
   void set(std::vector<Key> keys);
 
   /// XChaCha20-Poly1305 with the current key. `context` is authenticated, and needed again to unseal.

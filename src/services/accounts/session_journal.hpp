@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-/// Session changes since the cluster document was last saved, in a file beside it, so that a login does not
-/// rewrite the document. `document` is the document's path. Blocking; one caller at a time.
+/// Logs the session changes made since the cluster document was last saved to a file beside it, so that a
+/// login does not rewrite the document. `document` is the document's path. Blocking; one caller at a time.
 namespace kadenza::services::accounts {
 
 /// True once the delta is durable. False when the journal is full or the disk fails: save the document then.

@@ -23,11 +23,11 @@ class AudioFolder {
       : options_(std::move(options)), disk_(std::move(disk)) {}
 
   core::Result<void> open();
-  /// kUnavailable while it is closed. Never blocks.
+  /// Returns the open store, or kUnavailable while the folder is closed. Never blocks.
   core::Result<std::shared_ptr<StoreState>> current() const;
   core::DiskState probe(Disk::Probe depth);
 
-  /// While it is closed, what it held last.
+  /// While the folder is closed, returns the last known value.
   std::uint64_t used_bytes() const;
   std::uint64_t capacity_bytes() const noexcept { return options_.capacity_bytes; }
   /// As of the last probe.

@@ -29,7 +29,8 @@ namespace kadenza::services::blobs {
 /// threads. The disk is used again only after those have ended, so that a late one cannot undo newer work.
 class Disk : public std::enable_shared_from_this<Disk> {
  public:
-  /// Each includes those before it. kLook must not wake a sleeping disk.
+  /// How thorough a probe is. Each level includes the checks of the previous ones. kLook must not wake a
+  /// sleeping disk.
   enum class Probe : std::uint8_t { kLook, kWrite, kSync, kAfterReadError };
   enum class Access : std::uint8_t { kRead, kWrite };
 
@@ -54,11 +55,12 @@ class Disk : public std::enable_shared_from_this<Disk> {
   core::DiskState state() const;
   /// Waits for a new probe.
   core::DiskState probe(Probe depth);
-  /// `listener` is called after each change of the state. An empty one ends the calls.
+  /// `listener` is called after each change of the state. Pass an empty function to unsubscribe.
   void watch(std::function<void()> listener);
 
-  /// Blocks until `work` has returned its Result. kUnavailable if the disk does not allow `access`, also in
-  /// place of an error that this explains. `work` may outlive the call, so it must own what it uses.
+  /// Blocks until `work` has returned its Result. kUnavailable if the disk does not allow `access`; that
+  /// error also replaces an error of `work` that the disk's state explains. `work` may outlive the call, so
+  /// it must own what it uses.
   template <class Work>
   std::invoke_result_t<Work&> run(Access access, Work work) {
     KADENZA_TRY_VOID(check(access));

@@ -18,7 +18,7 @@ class DiskFile {
   DiskFile(std::shared_ptr<Disk> disk, core::UniqueFd file)
       : disk_(std::move(disk)), file_(disk_->share(std::make_unique<core::UniqueFd>(std::move(file)))) {}
 
-  /// For other processes, and for direct use unless may_hang().
+  /// Returns the descriptor, to pass to another process. Use it directly only if may_hang() is false.
   int get() const noexcept { return file_->get(); }
   bool may_hang() const noexcept { return disk_ && disk_->is_separate(); }
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 
+/// Value types for files that are read in place from a library folder instead of from the blob store.
 namespace kadenza::services::blobs {
 
 /// A file in a library folder.

@@ -86,7 +86,7 @@ class ReferenceStore {
   void set_offline(const std::filesystem::path& folder, bool offline);
   /// The folder's paths that a read has found changed or gone since the last call.
   std::set<std::string> take_failed_files(const std::filesystem::path& folder);
-  /// `listener` is called when a folder or a file fails or returns. An empty one ends the calls.
+  /// `listener` is called when a folder or a file fails or returns. Pass an empty function to unsubscribe.
   void watch(std::function<void()> listener);
 
  private:
@@ -107,7 +107,7 @@ class ReferenceStore {
   ReferenceStore(std::filesystem::path log, core::Duration tick) : log_(std::move(log)), tick_(tick) {}
   void insert(std::uint64_t offset, const Reference& reference);
   Folder& started_folder(const std::filesystem::path& path);
-  /// Those that were not found changed come first.
+  /// Returns the log offsets of a blob's references. Files that were found changed come last.
   std::vector<std::uint64_t> offsets_of(const core::Digest& digest) const;
   core::Result<std::optional<Found>> find(const core::Digest& digest, const FolderFile& file) const;
   core::Result<OpenFile> open_entry(std::uint64_t offset);

@@ -16,8 +16,9 @@ namespace kadenza::services::blobs {
 class Disk;
 
 /// Small checksummed files that duplicate rows of library.db (docs/reference/formats/library.md). They are
-/// replaced atomically but not fsynced: the database is the durable copy, and rewrites what a power cut took.
-/// Calls block; the caller serialises the writes of one name. Names come from this program, never from users.
+/// replaced atomically but not fsynced: the database is the durable copy, from which files lost in a power
+/// cut are rewritten. Calls block; the caller serialises the writes of one name. Names come from this
+/// program, never from users.
 class SidecarFolder {
  public:
   /// With a `disk`, calls go through it and fail while it is down.

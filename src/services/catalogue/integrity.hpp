@@ -10,10 +10,11 @@
 #include "core/song.hpp"
 #include "services/catalogue/database.hpp"
 
+/// Detects corruption in library.db and repairs single catalogue rows. Calls block.
 namespace kadenza::services::catalogue {
 
 /// Looks for damage that only a rebuild fixes: pages, indexes, schema and sums. kCorrupted says what was
-/// found; other errors say nothing about the file. Reads all of it; thread-safe.
+/// found; other errors say nothing about the file. Reads the whole database; thread-safe.
 core::Result<void> check_structure(const Database& database, std::stop_token stop = {});
 
 struct RowRepairs {

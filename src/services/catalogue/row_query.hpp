@@ -9,7 +9,8 @@
 
 namespace kadenza::services::catalogue {
 
-/// Selects rows, those of removed songs included, by something other than their id.
+/// Selects rows, those of removed songs included, by something other than their id. A plain value, which
+/// find_rows() runs against the catalogue.
 struct RowQuery {
   enum class By : std::uint8_t {
     kAudio,          ///< `key` is the hash of the file

@@ -18,11 +18,13 @@ void index_song_keys(Connection& connection, const core::Song& row, const core::
 /// hidden_songs.since of an attachment that a song or a folder uses, or of a hold without a copy. When its
 /// last use ends, its retention begins.
 inline constexpr std::int64_t kAttachmentInUse = INT64_MAX / 2;
-/// Of an alternate, and of a song that is hidden by the removal of other audio: neither expires.
+/// hidden_songs.since of an alternate, and of a song that is hidden by the removal of other audio: neither
+/// expires.
 inline constexpr std::int64_t kKeptWithoutLimit = kAttachmentInUse + 1;
-/// Of an expired row, which is due at once: another replica has counted the days, and would refuse this copy.
+/// hidden_songs.since of an expired row. The row is due at once: its retention has ended on another replica,
+/// which would refuse this copy.
 inline constexpr std::int64_t kExpiredSince = INT64_MIN / 2;
-/// The one of these that a hidden row has. None if its days are being counted.
+/// Returns the constant above that applies to a hidden row, or none if its retention period is running.
 std::optional<std::int64_t> fixed_since(Connection& connection, const core::Song& row);
 
 core::Result<std::vector<core::Song>> find_rows(Connection& connection, const RowQuery& query);

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+/// Primitives for the catalogue's binary encodings. Neither class is thread-safe. A reader does not copy its
+/// input, which must outlive it.
 namespace kadenza::services::catalogue {
 
 /// Appends varints (LEB128), raw bytes and length-prefixed texts.

@@ -11,8 +11,8 @@
 namespace kadenza::services::documents {
 
 /// Applies `change` as `writer`, whose earlier writes `document` must include, and returns the stamp that
-/// `Document::writes` now has for it. What the change writes beats everything in `document`, whatever `now`
-/// is, and Document::newest() grows. Errors: those of `change`, and kTooLarge if live data grows past
+/// `Document::writes` now has for it. The new writes win a merge against everything in `document`, whatever
+/// `now` is, and Document::newest() grows. Errors: those of `change`, and kTooLarge if live data grows past
 /// kDocumentBytesMax or decode() would refuse an entry; `document` must then be thrown away. Pure.
 core::Result<crdt::Stamp> apply_edit(
     Document& document, const std::function<core::Result<void>(Document&, const NextStamp&)>& change,

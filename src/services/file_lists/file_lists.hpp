@@ -13,9 +13,9 @@
 #include "rules/ingest/known_files.hpp"
 #include "services/listeners/store.hpp"
 
-/// The known files of library folders, in documents, so that they outlive a folder's node
-/// (docs/reference/formats/folders.md). Errors are those of listeners::Store, which must outlive all calls.
-/// Writes succeed on a node that is cut off.
+/// Stores the file list of each library folder in replicated documents, so that the list outlives a folder's
+/// node (docs/reference/formats/folders.md). Errors are those of listeners::Store, which must outlive all
+/// calls. Writes succeed on a node that is cut off.
 namespace kadenza::services::file_lists {
 
 struct ListedFolder {
@@ -34,7 +34,7 @@ core::Task<core::Result<std::vector<ListedFolder>>> listed_folders(listeners::St
                                                                    core::Deadline deadline);
 core::Task<core::Result<void>> list_folder(listeners::Store& store, ListedFolder folder,
                                            core::Deadline deadline);
-/// Leaves its files alone.
+/// Removes the folder from listed_folders(). Its file list is kept.
 core::Task<core::Result<void>> unlist_folder(listeners::Store& store, std::string id,
                                              core::Deadline deadline);
 
@@ -70,12 +70,12 @@ class FileList {
 
   const std::string& id() const { return id_; }
   const rules::ingest::KnownFiles& known() const { return known_; }
-  /// Only after load(). `file.shard` is ignored.
+  /// Adds or replaces an entry. Call load() first. `file.shard` is ignored.
   void put(std::string_view path, rules::ingest::KnownFile file);
   void erase(std::string_view path);
 
   std::size_t unsaved() const { return unsaved_.size(); }
-  /// False also while its shard is being written.
+  /// Whether the entry has no pending change and its shard is not being written.
   bool is_saved(const std::string& path, std::uint32_t shard) const {
     return shard != saving_ && (unsaved_.empty() || !unsaved_.contains({shard, path}));
   }

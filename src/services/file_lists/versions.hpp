@@ -7,10 +7,10 @@
 
 #include "services/file_lists/file_lists.hpp"
 
-/// The entries that a folder's file list had earlier, each valid from its `since` to just before its `until`
-/// (docs/reference/formats/folders.md). They keep no bytes: those are in the trash, or under another path.
-/// They are only appended, to shards of their own, so no scan needs them in memory. Errors are those of the
-/// store.
+/// Stores the history of a folder's file list. A version is an earlier entry, valid from its `since` to just
+/// before its `until` (docs/reference/formats/folders.md). It holds metadata only; the content is in the
+/// trash or under another path. Versions are only appended, to shards of their own, so no scan needs them in
+/// memory. Errors are those of the store.
 namespace kadenza::services::file_lists {
 
 struct Version {
@@ -18,14 +18,16 @@ struct Version {
   rules::ingest::KnownFile file;
 };
 
-/// May be repeated after a failure. Also drops the shards whose versions have long left the trash.
+/// Appends versions; safe to retry after a failure. Also drops the shards whose versions have long left the
+/// trash.
 core::Task<core::Result<void>> add_versions(listeners::Store& store, std::string folder_id,
                                             std::vector<Version> versions, core::Deadline deadline);
-/// In no particular order. False if too few nodes answered, so that some may be missing.
+/// Passes every version to `visit`, in no particular order. False if too few nodes answered, so that some may
+/// be missing.
 core::Task<core::Result<bool>> visit_versions(listeners::Store& store, std::string folder_id,
                                               FileVisitor visit, core::Deadline deadline);
 using VersionFilter = std::function<bool(const std::string& path, const rules::ingest::KnownFile& file)>;
-/// Deletes those that match. False as above.
+/// Deletes the versions that match. False if too few nodes answered, so that some may remain.
 core::Task<core::Result<bool>> drop_versions(listeners::Store& store, std::string folder_id,
                                              VersionFilter matches, core::Deadline deadline);
 

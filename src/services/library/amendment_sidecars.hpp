@@ -17,9 +17,9 @@
 
 namespace kadenza::services::library {
 
-/// Copies of the rows that users have amended. They outlast the song's record, so that a rebuilt database
-/// still has its tombstones. Rows that got their dates added together share one immutable file, a bundle:
-/// an import dates a whole library. Thread-safe; calls block.
+/// Keeps copies of the catalogue rows that users have amended in files outside library.db. The copies outlast
+/// the song's record, so that a rebuilt database still has its tombstones. An import sets the date added of a
+/// whole library, so rows dated together share one immutable file, a bundle. Thread-safe; calls block.
 class AmendmentSidecars {
  public:
   explicit AmendmentSidecars(const std::filesystem::path& data, std::shared_ptr<blobs::Disk> disk = nullptr)
@@ -29,8 +29,8 @@ class AmendmentSidecars {
 
   /// Empty if it is missing or corrupt.
   std::optional<core::Song> read(const core::SongId& id) const;
-  /// Keeps those of the rows that a user has amended. `merged` is what the catalogue made of them. After a
-  /// failure it goes on with the other rows.
+  /// Saves those of `rows` that a user has amended. `merged` is the result of merging them into the
+  /// catalogue. After a failure it goes on with the other rows.
   core::Result<void> merge(std::span<const core::Song> rows, const catalogue::Catalogue::Merged& merged);
   /// Merges all sidecars into the catalogue, and the catalogue's rows into them. Replaces the bundles if
   /// they are many or largely outdated, so that its next run reads little more than one row for each song.

@@ -15,9 +15,10 @@
 
 namespace kadenza::services::library {
 
-/// Runs the database lookups of which storing one song needs about ten. While they are short and follow each
-/// other closely, they stay on the calling thread (docs/design/decisions/server.md). That may be a network
-/// thread, so the first one after a pause goes to the pool: the disk may have to spin up. Thread-safe.
+/// Saves thread switches for database lookups, of which storing one song needs about ten. While they are
+/// short and follow each other closely, they stay on the calling thread (docs/design/decisions/server.md).
+/// That may be a network thread, so the first one after a pause goes to the pool: the disk may have to spin
+/// up. Thread-safe.
 class BurstReads {
  public:
   static constexpr core::Duration kPause = std::chrono::milliseconds(100);

@@ -11,11 +11,11 @@
 
 namespace kadenza::services::library {
 
-/// Holds writers back until several can share one database commit. A commit writes some thirty pages whether
-/// it has one song or a dozen, and on a fast disk it ends before the next song is ready.
+/// Implements group commit: delays writers until several can share one database commit. A commit writes some
+/// thirty pages whether it has one song or a dozen, and on a fast disk it ends before the next song is ready.
 ///
-/// A writer takes a ticket when it starts preparing. The gate opens for all that wait when no other ticket
-/// is on its way, when `batch` of them wait, or when one has waited for `timeout`. So a lone writer never
+/// A writer takes a ticket when it starts preparing. The gate opens for all that wait when no other writer is
+/// still preparing, when `batch` of them wait, or when one has waited for `timeout`. So a lone writer never
 /// waits. Thread-safe.
 class CommitGate {
  public:

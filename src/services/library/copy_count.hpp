@@ -9,6 +9,7 @@
 #include "core/song.hpp"
 #include "services/library/health_check.hpp"
 
+/// Counts the copies of a file from inventories that the caller has fetched from the nodes. Does no I/O.
 namespace kadenza::services::library {
 
 /// The copies of one row's file. Nodes are indexes into the inventories that were counted.

@@ -58,7 +58,7 @@ class FileReferences {
                                               core::Digest audio) = 0;
   virtual void set_offline(const std::filesystem::path& folder, bool offline) = 0;
   virtual std::set<std::string> take_failed_files(const std::filesystem::path& folder) = 0;
-  /// Leaves the records as they are.
+  /// Removes the reference to this file. Song records are not changed.
   virtual core::Task<core::Result<void>> forget(blobs::FolderFile file, core::Digest audio) = 0;
 
   /// Never blocks.
@@ -70,7 +70,7 @@ class FileReferences {
   /// The held songs that have a reference.
   virtual core::Task<core::Result<Listing>> inventory() = 0;
 
-  /// Reads all of a held song from its referenced files. Fails if they cannot stand for the store's own.
+  /// Reads all of a held song from its referenced files. Fails if they cannot replace the store's own copy.
   virtual core::Task<core::Result<void>> verify(core::SongId id) = 0;
   /// Deletes the store's own file of this referenced audio; the records stay.
   virtual core::Task<core::Result<void>> release(core::Digest audio) = 0;

@@ -14,6 +14,8 @@
 #include "services/library/row_store.hpp"
 #include "services/library/song_store.hpp"
 
+/// Builds the library health report by comparing the catalogue with the files that each node has. It repairs
+/// nothing. Stores passed by reference must outlive the call.
 namespace kadenza::services::library {
 
 inline constexpr std::size_t kMissingNamesMax = 10'000;
@@ -27,7 +29,7 @@ struct NodeInventory {
 };
 using ListNodes = std::function<core::Task<std::vector<NodeInventory>>()>;
 
-/// The status, disk and copies of this node. The caller fills in who it is.
+/// The status, disk and copies of this node. The caller fills in the node's identity.
 core::Task<NodeInventory> own_inventory(SongStore& songs);
 
 /// Checks every catalogue row against the nodes' copies. `list_nodes` is called after the rows were read, so

@@ -16,7 +16,7 @@
 
 namespace kadenza::services::library {
 
-/// The referenced files of a LocalLibrary, of which it is a part.
+/// Implements FileReferences for the LocalLibrary that owns it. Thread-safe, except for join().
 class LocalReferences final : public FileReferences {
  public:
   explicit LocalReferences(LocalLibrary::Parts& library);
@@ -38,7 +38,7 @@ class LocalReferences final : public FileReferences {
   core::Task<core::Result<void>> verify(core::SongId id) override;
   core::Task<core::Result<void>> release(core::Digest audio) override;
 
-  /// The threads that wait for library folders, so that a hung one takes none from the rest of the node.
+  /// The threads that wait for library folders, so that a hung mount cannot exhaust the node's other pools.
   /// They start with the first call.
   boost::asio::any_io_executor waiters();
   /// Waits for those threads. Not thread-safe.

@@ -15,8 +15,8 @@
 
 namespace kadenza::services::library {
 
-/// A LocalLibrary's index for coroutines. Calls run on `blocking` unless they are short. The index, its
-/// updater and the clock must outlive it.
+/// Adapts the blocking search index of a LocalLibrary to the asynchronous ShardIndex interface. Calls run on
+/// `blocking` unless they are short. The index, its updater and the clock must outlive it.
 class LocalSearch final : public search::ShardIndex {
  public:
   /// The longest that a search waits for the index to commit recent uploads.

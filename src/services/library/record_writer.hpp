@@ -19,7 +19,7 @@ namespace kadenza::services::library {
 /// Changes which records a node holds, keeping library.db and the sidecars in step. Thread-safe; calls block.
 class RecordWriter {
  public:
-  /// All of it must outlive the writer.
+  /// The referenced objects must outlive the writer.
   struct Parts {
     catalogue::Database& database;
     catalogue::RecordStore& records;

@@ -15,7 +15,8 @@
 #include "services/blobs/folder_file.hpp"
 #include "services/library/song_store.hpp"
 
-/// Songs whose files stay in a library folder (docs/design/replication.md). Nothing here writes to a folder.
+/// The interface through which folder scans add and track songs whose files stay in a library folder
+/// (docs/design/replication.md). Nothing here writes to a folder.
 namespace kadenza::services::library {
 
 using blobs::FolderFile;
@@ -54,6 +55,7 @@ struct FileSong {
   std::uint64_t size = 0;  ///< needed only for holds
 };
 
+/// How far a folder's songs and files have been copied to other nodes.
 struct Backup {
   struct Song {
     bool exact = false;        ///< the song's audio is this very file, not another rip or version
@@ -63,7 +65,7 @@ struct Backup {
     std::uint32_t copies = 0;  ///< of the song's audio, in the stores of other nodes; references do not count
     std::uint64_t bytes = 0;   ///< of the song's audio
   };
-  /// These very bytes, whatever became of their song.
+  /// The state of a file's exact content, even if its song was removed or has other audio.
   struct File {
     bool held = false;                             ///< by an active hold of the folder
     std::uint32_t copies = 0;                      ///< of that hold, in the stores of other nodes
@@ -84,8 +86,9 @@ struct Released {
   std::uint64_t kept = 0;  ///< duplicates that are still needed
 };
 
-/// Thread-safe, as core::MusicLibrary is. Concurrent calls share database commits, so a scan should keep
-/// about 32 files in flight.
+/// Manages this node's references to files in library folders, and the holds that back them up. Thread-safe,
+/// as core::MusicLibrary is. Concurrent calls share database commits, so a scan should keep about 32 files in
+/// flight.
 class ReferencedSongs {
  public:
   virtual ~ReferencedSongs() = default;
@@ -104,13 +107,15 @@ class ReferencedSongs {
   /// after the loss of the data folder, has to be added again.
   virtual bool is_referenced(const core::Digest& audio) const = 0;
 
-  /// The same bytes have another path. Reads nothing. kNotFound if `from` is not referenced.
+  /// Records that a file was moved or renamed. Reads nothing. kNotFound if `from` is not referenced.
   virtual core::Task<core::Result<void>> move(FolderFile from, FolderFile to, core::Digest audio) = 0;
-  /// The file is gone, excluded, or has other content. If it was this node's last copy, repair fetches
-  /// another one; if there is none, the song is marked missing. No error if it was not referenced.
+  /// Removes the reference to a file that is gone, is excluded or has other content. If it was this node's
+  /// last copy, repair fetches another one; if there is none, the song is marked missing. No error if it was
+  /// not referenced.
   virtual core::Task<core::Result<void>> forget(FolderFile file, core::Digest audio,
                                                 core::Deadline deadline) = 0;
-  /// A folder that is missing, empty or hung is found offline without this call. Not persisted. Never blocks.
+  /// Marks a folder as offline or online. A folder that is missing, empty or hung is found offline without
+  /// this call. Not persisted. Never blocks.
   virtual void set_offline(const std::filesystem::path& folder, bool offline) = 0;
   /// The folder's paths that a read or the scrub has found changed or gone since the last call. Never blocks.
   virtual std::set<std::string> take_failed_files(const std::filesystem::path& folder) = 0;
@@ -134,7 +139,8 @@ class ReferencedSongs {
   /// The songs, holds and attachments in this node's catalogue that name these bytes, even expired ones.
   virtual core::Task<core::Result<std::vector<core::Song>>> rows_with(core::Digest file) = 0;
 
-  /// Lists the files of every node, so call it once for a whole folder, and not more than every few seconds.
+  /// Reports the backup state of the songs and files. It fetches every node's inventory, so call it once for
+  /// a whole folder, and not more than every few seconds.
   virtual core::Task<core::Result<Backup>> backup(std::vector<FileSong> songs, std::string folder = {},
                                                   std::vector<FileSong> files = {}) = 0;
   /// Deletes this node's stored copies of songs that it also has in a folder, after verifying each file.

@@ -27,7 +27,7 @@ namespace kadenza::services::listeners {
 class AnnotationCache {
  public:
   using Snapshot = std::shared_ptr<const CountedAnnotations>;
-  /// By the name of the part.
+  /// Maps a part's name to the change to apply to it.
   using Changes = std::map<std::string, Store::Change>;
 
   struct Current {
@@ -35,7 +35,7 @@ class AnnotationCache {
     bool complete = true;  ///< false: the last known state, which is not empty
   };
 
-  /// All outlive it.
+  /// The arguments must outlive the cache.
   AnnotationCache(Store& store, core::MusicLibrary& library, const core::Clock& clock)
       : store_(store), library_(library), clock_(clock) {}
 

@@ -27,7 +27,7 @@ class DeletedPlaylists {
 
   static core::PlaylistId restored_id(const core::PlaylistId& id);
 
-  /// Must succeed before the playlist is removed.
+  /// Saves a copy of the playlist. Must succeed before the playlist is removed.
   Async<> keep(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary header);
   /// Newest first.
   Async<std::vector<core::PlaylistInfo>> list(core::Principal owner);

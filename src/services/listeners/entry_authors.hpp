@@ -6,7 +6,7 @@
 
 #include "services/listeners/store.hpp"
 
-/// Who added the entries of a playlist. Pure.
+/// Records who added each entry of a playlist, in the playlist's document. Does no I/O.
 ///
 /// A field for each entry would not fit a full playlist. But an entry's id is a stamp, and one writer's
 /// stamps ascend, so a marker says "from this stamp on, this writer's entries are that user's". Entries

@@ -22,7 +22,7 @@ std::set<std::string> fixed_subjects();
 /// whole account keys, so another account with the same name is never affected. Immutable.
 class ErasedAccounts {
  public:
-  /// Each is a core::account_key().
+  /// Each of `keys` is a core::account_key().
   explicit ErasedAccounts(std::vector<std::string> keys);
 
   const std::vector<std::string>& keys() const noexcept { return keys_; }
@@ -34,7 +34,7 @@ class ErasedAccounts {
   /// False if there was none.
   static bool withdraw(const core::DocumentId& id, documents::Document& document);
   bool owns(const core::DocumentId& id, const documents::Document& document) const;
-  /// Their entries in a document that all users share.
+  /// Returns the removed accounts' fields in a document that all users share.
   std::vector<std::string> fields_in(const core::DocumentId& id, const documents::Document& document) const;
 
  private:

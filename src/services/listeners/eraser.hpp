@@ -26,7 +26,7 @@ namespace kadenza::services::listeners {
 class Eraser {
  public:
   using Merge = std::function<core::Task<core::Result<void>>(core::DocumentId, documents::Document)>;
-  /// All outlive it.
+  /// The referenced objects must outlive the eraser.
   struct Parts {
     documents::DocumentStore& store;
     const core::Clock& clock;

@@ -47,7 +47,7 @@ inline core::WallTime date_of(std::int64_t stored, const crdt::Stamp& stamp) {
   return stored != 0 ? time_of(stored) : stamp.wall();
 }
 
-/// None if the field is missing or is no such message.
+/// Parses a field as a protobuf message. None if the field is missing or malformed.
 template <class Message>
 std::optional<Message> parsed(const Document& document, std::string_view field) {
   const auto* bytes = document.fields.find(field);
@@ -56,14 +56,14 @@ std::optional<Message> parsed(const Document& document, std::string_view field) 
   return message;
 }
 
-/// Fields with this prefix that are not removed.
+/// Counts the fields with this prefix that are not removed.
 std::size_t count_fields(const Document& document, std::string_view prefix = {});
 /// Leaves a tombstone even for a field that is not there: this node may have missed its write.
 void remove_field(Document& document, std::string_view field, const NextStamp& next);
 
 /// kInvalidArgument unless it is UTF-8 of at most `bytes_max`. `what` starts the message: "The comment".
 core::Result<void> check_text(std::string_view what, std::string_view text, std::size_t bytes_max);
-/// The same, and it must not be blank.
+/// As check_text(), and also rejects a blank name.
 core::Result<void> check_name(std::string_view name);
 /// kTooLarge: "The limit is 5 `what`."
 std::unexpected<core::Error> over_limit(std::size_t limit, std::string_view what);

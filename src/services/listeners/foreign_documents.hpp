@@ -8,9 +8,11 @@
 #include "core/task.hpp"
 #include "services/documents/document_store.hpp"
 
+/// Rewrites this node's personal data when its cluster changes, so that replicating it cannot damage the data
+/// of other users. Only the local store is changed; it must outlive the call.
 namespace kadenza::services::listeners {
 
-/// New account keys by old ones; empty for a removed account.
+/// Maps old account keys to new ones. The new key of a removed account is empty.
 using MovedAccounts = std::map<std::string, std::string>;
 
 /// For a node that brings documents into another cluster, before it replicates any. Their ids depend on

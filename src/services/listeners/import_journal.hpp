@@ -4,7 +4,8 @@
 #include <cstddef>
 #include <string>
 
-/// The documents of a user's rules::importing::Journal (docs/reference/formats/personal-data.md).
+/// Names the documents that store a user's rules::importing::Journal
+/// (docs/reference/formats/personal-data.md).
 namespace kadenza::services::listeners {
 
 inline constexpr std::size_t kJournalParts = 32;

@@ -29,7 +29,7 @@ class LastKnownStore {
   /// Returns an empty document only if the replicas confirm that it was never written. kUnavailable if they
   /// cannot confirm that and no earlier state is known.
   core::Task<core::Result<Known>> read(std::string name, core::Deadline deadline, core::Receipt receipt = {});
-  /// Drops what is remembered of it.
+  /// Drops the cached copy of the document.
   void forget(const std::string& name) { known_.erase(name); }
   core::Task<core::Result<Known>> edit(std::string name, Store::Change change, core::Deadline deadline,
                                        core::Receipt receipt = {});

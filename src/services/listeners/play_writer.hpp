@@ -14,7 +14,7 @@ namespace kadenza::services::listeners {
 
 /// Stores single plays. A document is read and written whole, so a play goes to the first segment of its
 /// month that has it already or is not full. Plays are never removed, so a full segment stays full, and the
-/// writer remembers its times to pass it unread. Thread-safe.
+/// writer caches its play times in order to skip it without a read. Thread-safe.
 class PlayWriter {
  public:
   /// `annotations` outlives it.

@@ -32,19 +32,19 @@ class PlaylistIndex {
                 core::Deadline deadline);
 
   /// The user's own playlists and the shared ones of others, by id. Shards that cannot be read are skipped,
-  /// but an empty list needs proof.
+  /// but an empty result is an error unless the reads were complete.
   Async<std::vector<core::PlaylistInfo>> list(core::Principal who);
 
   /// Must succeed before one of the owner's playlists stops being private.
   Async<> add_owner(v1::Owner owner);
-  /// kTooLarge: the owner has no room for another playlist, and nothing was listed.
+  /// Lists a new playlist. kTooLarge: the owner has no room for another playlist, and nothing was listed.
   Async<> add(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary summary);
-  /// Does nothing for a playlist that is not listed. A full index takes only the visibility.
+  /// Updates the playlist's entry, if it is listed. In a full index only the visibility is updated.
   Async<> update(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary summary);
   /// The same, but it writes only if the entry differs. Without `counted`, the listed totals stay.
   Async<> repair(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary summary, bool counted);
   Async<> remove(core::PlaylistId id, v1::Owner owner);
-  /// For a removed playlist, whose document no longer names its owner.
+  /// Unlists a removed playlist, whose document no longer names its owner.
   Async<> remove_wherever_listed(core::PlaylistId id, core::Principal who);
 
  private:

@@ -8,7 +8,8 @@
 
 #include "services/listeners/playlist_document.hpp"
 
-/// The log of the entries that were removed from a playlist, a document of its own. Pure.
+/// Logs the entries removed from a playlist in a separate document, so that they can be restored. Does no
+/// I/O.
 ///
 /// A removal is logged before it is applied, with the number of copies that the playlist had of each song. An
 /// entry counts as missing only while the playlist has fewer. So the record of an edit that failed is
@@ -31,9 +32,10 @@ struct LoggedRemoval {
 /// The entries of `before` whose songs `after` has less often.
 v1::PlaylistRemoval removal_between(const Document& before, const Document& after,
                                     const EditContext& context);
-/// Those within the retention time, newest first.
+/// Returns the removals within the retention time, newest first.
 std::vector<LoggedRemoval> logged_removals(const Document& log, core::WallTime now);
-/// A full log drops its oldest records for the owner. Others get kTooLarge, so they cannot flush it.
+/// Adds a removal. If the log is full, a removal by the owner evicts the oldest records; other users get
+/// kTooLarge, so they cannot flush the log.
 core::Result<void> log_removal(Document& log, const LoggedRemoval& added, const Document& playlist,
                                bool by_owner, const NextStamp& next);
 void expire_removals(Document& log, core::WallTime now, const NextStamp& next);

@@ -10,7 +10,7 @@
 #include "core/listeners/stars_and_plays.hpp"
 #include "core/random.hpp"
 
-/// How well a song fits a radio's seed songs. Pure.
+/// Scores how well a song fits a radio's seed songs. Pure.
 ///
 /// A song needs evidence: a genre, an artist or a credit in common, a playlist that it shares with a seed, or
 /// repeated plays next to one. Its year and the listener's star or rating only rank songs that have such
@@ -30,19 +30,20 @@ SeedProfile profile_of(const std::vector<core::Song>& seeds);
 /// The most frequent names, with ties broken at random.
 std::vector<std::string> main_names(const NameShares& shares, std::size_t count, core::Random& random);
 
-/// By its genre, or by a title such as "Chapter 3": many audiobooks have a genre like Vocal or Blues.
+/// Detects spoken word by its genre, or by a title such as "Chapter 3": many audiobooks have a genre like
+/// Vocal or Blues.
 bool is_spoken_word(const core::Tags& tags);
 
 /// How strongly plays and playlists tie each song to the seeds.
 std::map<core::SongId, double> song_ties(const SeedProfile& profile, const std::vector<core::Play>& history,
                                          const std::vector<std::vector<core::SongId>>& playlists);
 
-/// 0 if it does not fit.
+/// Returns the song's score, or 0 if it does not fit the seeds.
 double similarity(const core::Song& song, const SeedProfile& profile, double tie,
                   const core::Annotation& mine);
 
-/// Roughly best first: scores are jittered, and each song of an artist lowers that artist's next. Of several
-/// releases of a song, it takes one.
+/// Picks up to `limit` songs, roughly best first. Scores are jittered, and each song of an artist lowers the
+/// score of that artist's next song. Of several releases of a song, it takes one.
 std::vector<core::Song> varied(std::vector<std::pair<double, core::Song>> scored, std::size_t limit,
                                core::Random& random);
 

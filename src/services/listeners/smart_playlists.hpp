@@ -38,7 +38,8 @@ class SmartPlaylists {
     bool complete = true;  ///< false: it rests on a last known state
   };
 
-  /// All outlive it. Without `blocking`, selections run on the caller's executor.
+  /// The referenced objects must outlive this one. Without `blocking`, selections run on the caller's
+  /// executor.
   SmartPlaylists(LastKnownStore& documents, AnnotationCache& annotations, core::MusicLibrary& library,
                  const core::Clock& clock, boost::asio::any_io_executor blocking)
       : documents_(documents),

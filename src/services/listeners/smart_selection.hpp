@@ -13,6 +13,8 @@
 #include "rules/smart/rules.hpp"
 #include "services/listeners/song_columns.hpp"
 
+/// Filters, sorts and limits songs by the rules of a smart playlist. Does no I/O: SmartPlaylists gathers the
+/// input.
 namespace kadenza::services::listeners {
 
 /// Everything beside the catalogue on which a smart playlist depends.

@@ -68,7 +68,7 @@ class SongColumns {
   const Texts& sort_keys(const Field& field) const { return sort_keys_.at(&field); }
 
  private:
-  /// True if it is new.
+  /// Returns false if the column already exists.
   bool add_column(const Field* field, bool for_sorting);
   void clear_rows();
   void empty_slot(std::uint32_t slot);

@@ -25,8 +25,9 @@
 
 namespace kadenza::services::listeners {
 
-/// Personal data on a document store (docs/reference/formats/personal-data.md). Each subject is implemented
-/// in its own file. It runs on its callers' strands and has no background work.
+/// Implements core::Listeners, which states the contract, by keeping personal data in a document store
+/// (docs/reference/formats/personal-data.md). Each subject is implemented in its own file. It runs on its
+/// callers' strands and has no background work.
 class StoredListeners final : public core::Listeners, public rules::importing::Journal {
  public:
   template <class T = void>
@@ -34,7 +35,7 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
   using Principal = core::Principal;
   using Deadline = core::Deadline;
 
-  /// All outlive it.
+  /// The referenced objects must outlive the StoredListeners.
   struct Dependencies {
     Store& store;
     core::MusicLibrary& library;
@@ -141,10 +142,11 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
   /// kNotFound if the item is missing or `who` may not read it.
   Async<core::OpenedShare> shared_item(Principal who, core::ItemRef item, Deadline deadline);
   Async<core::OpenedShare> resolve_share(std::string token, bool visit, Deadline deadline);
-  /// The default if this node has never seen one and cannot reach its replicas.
+  /// Returns the share policy, or the default if this node has never seen one and cannot reach its replicas.
   core::Task<core::SharePolicy> known_share_policy(Deadline deadline);
 
-  /// kNotFound only with proof. Repairs the index if it lists a playlist that is gone or private.
+  /// Returns kNotFound only if enough replicas answered to be sure. Repairs the index if it lists a playlist
+  /// that is gone or private.
   Async<LastKnownStore::Known> readable_playlist(Principal who, core::PlaylistId id, Deadline deadline);
 
   Async<core::PlaylistInfo> recount(Principal who, core::PlaylistInfo listed, Deadline deadline);

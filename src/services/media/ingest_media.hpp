@@ -16,9 +16,10 @@
 
 namespace kadenza::services::media {
 
-/// Keeps album images in unlinked files of `folder`, so a crash leaves none behind. The least recently used
-/// image makes room for a new one, and one that was unused for an hour is dropped by the next call. The
-/// service and the clock must outlive it.
+/// Implements the MediaReader of the ingest rules with the media sandbox. Keeps uploaded CUE images in
+/// unlinked files of `folder`, so a crash leaves none behind. The least recently used image makes room for a
+/// new one, and one that was unused for an hour is dropped by the next call. The service and the clock must
+/// outlive it.
 class IngestMedia final : public rules::ingest::MediaReader {
  public:
   IngestMedia(MediaService& media, const core::Clock& clock, boost::asio::any_io_executor blocking,

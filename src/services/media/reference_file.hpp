@@ -6,7 +6,8 @@
 
 namespace kadenza::services::media {
 
-/// A valid WAV file with one second of silence. A failure to parse it is a failure of the host.
+/// Returns a valid WAV file with one second of silence, for testing the media worker. If parsing it fails,
+/// the fault lies with the host and not with a user's file.
 std::vector<std::uint8_t> reference_file();
 
 }  // namespace kadenza::services::media

@@ -25,9 +25,9 @@ struct Connection {
   core::Message problem = {};  ///< why `token` is empty
 };
 
-/// Connections and service settings, as secrets of the AccountBook (docs/reference/formats/personal-data.md).
-/// Thread-safe; `book` outlives it. Reads are from memory, and kUnavailable if this node cannot unseal.
-/// Writes block.
+/// Stores users' scrobbling connections and the services' settings as secrets of the AccountBook
+/// (docs/reference/formats/personal-data.md). Thread-safe; `book` outlives it. Reads are from memory, and
+/// kUnavailable if this node cannot decrypt the secrets. Writes block.
 class Connections {
  public:
   explicit Connections(accounts::AccountBook& book, std::string default_contact = {})

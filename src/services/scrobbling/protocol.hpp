@@ -41,7 +41,7 @@ struct HttpReply {
   std::string retry_after = {}, rate_remaining = {}, rate_reset_in = {};  ///< header fields
 };
 
-/// The network. Thread-safe; calls end within a timeout, and follow no redirect.
+/// The HTTP client. Thread-safe; calls end within a timeout, and follow no redirect.
 class Web {
  public:
   virtual ~Web() = default;
@@ -108,7 +108,8 @@ std::chrono::seconds requested_pause(const HttpReply& reply);
 /// 1 to 128 printable ASCII characters without spaces, which are safe in a header field.
 bool is_credential(std::string_view text);
 
-/// A service's own words on one line of at most 240 bytes, without the credentials that were sent to it.
+/// Returns a service's error text as one line of at most 240 bytes, without the credentials that were sent to
+/// it.
 std::string quotable(std::string reason, const ServiceConfig& config, std::string_view token);
 
 core::Message unexpected_reply(Service service, unsigned status);

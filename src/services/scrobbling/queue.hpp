@@ -53,7 +53,7 @@ class Queue {
   /// Oldest first.
   core::Result<std::vector<Entry>> front(const Key& key, std::size_t limit);
   core::Result<void> remove(const Key& key, std::span<const std::int64_t> ids);
-  /// For an account that has got a new key.
+  /// Moves the queued plays to `account`, after the account's key has changed.
   core::Result<void> move(const Key& key, const std::string& account);
 
   /// The length of each queue that is not empty.

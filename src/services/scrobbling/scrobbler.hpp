@@ -24,7 +24,8 @@
 
 namespace kadenza::services::scrobbling {
 
-/// Connects users and queues their plays. Its owner drives each sender(). Thread-safe.
+/// Connects users to Last.fm and ListenBrainz, and queues their plays. Its owner drives each sender().
+/// Thread-safe.
 ///
 /// A play is queued only if the user's history did not have it, so a client may repeat it through any node.
 /// The node also remembers its latest plays, for repeats that overlap or come while the history is

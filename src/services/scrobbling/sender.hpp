@@ -113,8 +113,8 @@ class Sender {
 
   // Only for step():
   std::string last_account_;
-  /// Settled but still in the queue. Nothing is sent until they are removed, or a full disk would repeat
-  /// them.
+  /// Plays that need no further request but are still in the queue. Nothing is sent until they are removed,
+  /// or a full disk would repeat them.
   std::vector<std::int64_t> finished_;
   core::Instant next_request_{};
 

@@ -14,11 +14,12 @@ namespace kadenza::services::search {
 /// A request as passes over all shards.
 struct PageQuery {
   ShardQuery first;
-  /// The passes from `first.pass` up to this one run until one finds a song. None: the query has no words.
+  /// The passes from `first.pass` up to this one run until one finds a song. No pass runs if the query has no
+  /// words.
   unsigned end_pass = 0;
   std::string list;  ///< names the query in its cursors
 
-  /// Valid on any node.
+  /// Returns the cursor of the page after `last`. It is valid on any node.
   std::string cursor_after(const Hit& last) const;
 };
 

@@ -88,13 +88,13 @@ class ShardIndex {
  public:
   virtual ~ShardIndex() = default;
 
-  /// All passes over this index alone; partial unless it has every shard.
+  /// Runs all passes on this index alone. The results are partial unless the index has every shard.
   virtual core::Task<core::Result<core::SearchResults>> search(core::SearchRequest request,
                                                                core::Deadline deadline) = 0;
   /// kInvalidArgument for a query beyond the limits of a search.
   virtual core::Task<core::Result<ShardHits>> find(ShardQuery query, core::Deadline deadline) = 0;
-  /// This node's rows of any node's hits, in their order. Leaves out rows that were removed, or corrected so
-  /// that they no longer match.
+  /// Loads the local catalogue rows for hits from any node, in the order of the hits. Leaves out rows that
+  /// were removed, or corrected so that they no longer match.
   virtual core::Task<core::Result<LoadedHits>> load(ShardQuery query, ShardHits hits,
                                                     core::Deadline deadline) = 0;
 

@@ -40,7 +40,7 @@ class ShardWriter {
   /// Commits one batch. False when nothing was left to do.
   core::Result<bool> update();
 
-  /// False if they were assigned already.
+  /// Sets the shards to index. False if the assignment is unchanged.
   bool assign(ShardSet shards);
   /// The next update() starts an empty index.
   void note_damage() { damaged_ = true; }

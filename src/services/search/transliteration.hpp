@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+/// Produces alternative spellings of non-Latin text, so that a query in another script can find it.
 namespace kadenza::services::search {
 
 // Both functions are thread-safe and cache their results. ICU's rules for a script are loaded on first use.

@@ -21,8 +21,8 @@ namespace kadenza::services::transcoding {
 
 class TranscodeCache;
 
-/// Transcodes in the media sandbox, one worker for each listener. What it refers to must outlive it and its
-/// streams.
+/// Transcodes in the media sandbox, one worker for each listener. The objects that Options refers to must
+/// outlive the transcoder and its streams.
 class SandboxTranscoder final : public core::Transcoder {
  public:
   struct Options {

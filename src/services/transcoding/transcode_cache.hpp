@@ -16,7 +16,7 @@
 
 namespace kadenza::services::transcoding {
 
-/// Complete transcodes as files named KEY-DIGEST, evicted least recently used first. Those still being
+/// Caches complete transcodes as files named KEY-DIGEST, evicted least recently used first. Those still being
 /// written count against the capacity too. A disk error only means that something is not cached. Thread-safe
 /// and blocking; owned through a shared_ptr, which its writers share.
 class TranscodeCache : public std::enable_shared_from_this<TranscodeCache> {

@@ -3,9 +3,10 @@
 
 #include "services/library/editing/editing.hpp"
 
-/// What becomes of a record that lost its id to other audio (docs/reference/song-id.md#conflicts). These
-/// rules decide only what is listed and played: the store keeps the loser's file whatever they say. Every
-/// step can be repeated, also by several replicas at once. Threading as in editing.hpp.
+/// Resolves conflicts in which two recordings were stored under one song id. The winner keeps the id; these
+/// functions handle the loser (docs/reference/song-id.md#conflicts). These rules decide only what is listed
+/// and played: the store keeps the loser's file whatever they say. Every step can be repeated, also by
+/// several replicas at once. Threading as in editing.hpp.
 namespace kadenza::services::library {
 
 /// Whether the loser has yet to become a song of its own. Otherwise it is an alternate, an earlier version of
@@ -16,13 +17,15 @@ core::Task<core::Result<bool>> needs_own_song(const Editing& editing, core::Song
 core::Task<core::Result<void>> file_again(const Editing& editing, core::SongRecord loser, core::Song winner,
                                           core::Deadline deadline);
 
-/// After a change of this row: passes on what was meant for such losers to their new songs.
+/// Call after the row `id` has changed. Copies amendments that were made to a losing recording to the song
+/// that it has become.
 core::Task<core::Result<void>> forward_amendments(const Editing& editing, core::SongId id);
 
 /// Lets a lossless alternate take over from the lossy file that beat it, and releases one that was removed
 /// before it lost. False if the catalogue does not know the winner yet.
 core::Task<core::Result<bool>> settle_alternate(const Editing& editing, core::SongId id);
-/// The same for all alternates that this node stores, after making alternates of its superseded files.
+/// Runs settle_alternate() for all alternates that this node stores, after making alternates of its
+/// superseded files.
 core::Task<core::Result<void>> settle_alternates(const Editing& editing);
 
 }  // namespace kadenza::services::library

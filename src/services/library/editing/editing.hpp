@@ -13,23 +13,25 @@
 #include "services/library/row_store.hpp"
 #include "services/library/song_store.hpp"
 
-/// Uploads and corrections, the same for a standalone node, a cluster and the simulator. All functions are
-/// thread-safe; the Editing that they are given must outlive the call.
+/// The building blocks of uploads and corrections, shared by a standalone node, a cluster and the simulator.
+/// All functions are thread-safe; the Editing that they are given must outlive the call.
 namespace kadenza::services::library {
 
 using Bytes = std::vector<std::uint8_t>;
 using catalogue::RowQuery;
 
-/// The nodes that store songs: this one alone, or each song's replicas.
+/// Gives the editing code access to the nodes that store a song: this node if it is standalone, otherwise the
+/// song's replicas.
 class Replication {
  public:
   virtual ~Replication() = default;
 
-  /// Stores the song durably, or finds its id taken. Dates it unless it is a replacement.
+  /// Stores the song durably, or finds its id taken. Sets the time it was first stored, unless it is a
+  /// replacement.
   virtual core::Task<core::Result<core::UploadOutcome>> store(std::shared_ptr<IncomingSong> bytes,
                                                               ExaminedSong song, core::Deadline deadline) = 0;
-  /// Sends rows that are merged here to other nodes, as far as they answer at once. False if the write quorum
-  /// has not confirmed them; anti-entropy delivers them later.
+  /// Sends rows that are already in the local catalogue to the nodes that respond promptly. False if the
+  /// write quorum has not confirmed them; anti-entropy delivers them later.
   virtual core::Task<bool> spread(std::vector<core::Song> rows) = 0;
   /// Merges what other nodes know of these rows into this node's catalogue. kUnavailable if fewer nodes
   /// answer than an upload needs.
@@ -54,6 +56,7 @@ class Replication {
   virtual bool is_admin(const std::string& /*owner*/) const { return false; }
 };
 
+/// The dependencies of the editing functions. It owns none of them.
 struct Editing {
   SongStore& songs;
   RowStore& rows;
@@ -65,7 +68,7 @@ core::Task<core::Result<std::optional<core::Song>>> find_row(const Editing& edit
 /// The songs and attachments with this file.
 core::Task<core::Result<std::vector<core::Song>>> rows_with_audio(const Editing& editing, core::Digest audio);
 
-/// Where a page of rows begins whose cursors are offsets. kInvalidArgument for another cursor.
+/// Parses the page's cursor as an offset. kInvalidArgument if it is not one.
 core::Result<std::uint64_t> page_offset(const core::PageRequest& page);
 
 /// kForbidden unless `by` is an admin or the uploader who owns the song.
@@ -80,15 +83,15 @@ core::Task<core::Result<bool>> publish(const Editing& editing, std::vector<core:
 core::Task<core::Result<void>> publish_one(const Editing& editing, core::Song row);
 /// kConflict if another recording has won the id of `row` and is now `current`.
 core::Result<void> check_same_recording(const core::Song& row, const core::Song& current);
-/// The row with what the write quorum knows of it. Fails as Replication::refresh(), and with kConflict if
-/// another recording has won its id.
+/// Returns the row merged with the versions that a write quorum of nodes has. Fails as
+/// Replication::refresh(), and with kConflict if another recording has won its id.
 core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
                                                    core::Deadline deadline);
-/// The same, but this node's own row will do if may_miss_quorum().
+/// As above, but falls back to the local row if may_miss_quorum().
 core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
                                                    core::Receipt receipt, core::Deadline deadline);
 /// Whether a file may be stored or restored without the write quorum. That needs holds, which keep the loser
-/// if the other side takes the same id meanwhile.
+/// if the other side of a partition takes the same id meanwhile.
 bool may_miss_quorum(const Editing& editing, const core::Receipt& receipt);
 /// The stamp of a record that replaces one with this stamp. Unchanged below feature level 3.
 std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced);

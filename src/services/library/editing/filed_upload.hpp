@@ -9,7 +9,8 @@
 
 namespace kadenza::services::library {
 
-/// An upload that is matched against the catalogue, and then added, found, or applied to an existing song.
+/// Implements core::Upload, which states the contract. finish() matches the received file against the
+/// catalogue, and then adds a new song, reports a duplicate, or updates an existing song. One owner.
 class FiledUpload : public core::Upload {
  public:
   /// `uploader` is a core::owner_key().
@@ -24,7 +25,7 @@ class FiledUpload : public core::Upload {
   core::Task<core::Result<core::UploadOutcome>> finish(core::TagOverrides overrides,
                                                        core::Deadline deadline) override;
 
-  /// For a replacement with a file that the library has kept.
+  /// Preconditions for replacing a song's audio with a file that the library has kept.
   struct Expected {
     core::Digest file;          ///< finish() fails with kCorrupted for other bytes
     core::Digest current;       ///< and with kConflict if the song has got other audio than this

@@ -6,7 +6,8 @@
 
 #include "services/library/editing/editing.hpp"
 
-/// Which song an upload is, and under which names a new one is filed (docs/reference/song-id.md).
+/// Decides whether an upload is an existing song, and which id a new song gets (docs/reference/song-id.md).
+/// Nothing here writes, and only match_upload() reads the catalogue.
 namespace kadenza::services::library {
 
 struct Filing {
@@ -25,7 +26,7 @@ bool is_another_song(const core::Song& existing, const core::Song& upload,
 /// What the uploader remembers of the file from which it made this song, at this path or before a move; or
 /// null. Points into `overrides`.
 const core::FileIdentity* earlier_file(const core::Song& existing, const core::TagOverrides& overrides);
-/// Whether the upload's tags speak for the song, rather than being those of one more copy.
+/// Whether the upload is the song's own file, whose tags are authoritative, rather than another copy.
 bool is_own_file(const core::Song& existing, const core::Song& upload, const core::TagOverrides& overrides);
 /// Whether the upload is the lossless file of a lossy song.
 bool is_better_audio(const core::Song& existing, const core::Song& upload);

@@ -8,9 +8,11 @@
 #include "services/library/health_check.hpp"
 #include "services/library/referenced_songs.hpp"
 
+/// Builds the implementation of ReferencedSongs, which adds the files of library folders without copying
+/// them.
 namespace kadenza::services::library {
 
-/// What songs in place need of a cluster. Thread-safe.
+/// The cluster operations that ReferencedSongs needs. Thread-safe.
 class ReferenceReplicas {
  public:
   virtual ~ReferenceReplicas() = default;
@@ -22,7 +24,8 @@ class ReferenceReplicas {
                                                         ExaminedSong song, core::Deadline deadline) = 0;
   /// Sends a row that is merged here to other nodes, unless they fetch it by themselves.
   virtual core::Task<void> offer_row(core::Song row) = 0;
-  /// This node has lost its copy. Marks the song missing if no member has one, now or when all have answered.
+  /// Call when this node has lost its copy. Marks the song missing if no member has one, now or when all have
+  /// answered.
   virtual core::Task<void> note_copy_lost(core::Song row, core::Deadline deadline) = 0;
   /// Whether this node's reference would count as a copy of the song.
   virtual bool may_be_source(const core::Song& row) const = 0;

@@ -8,24 +8,26 @@
 #include "core/holds.hpp"
 #include "services/library/editing/editing.hpp"
 
-/// The holds of songs. Threading and lifetimes as in editing.hpp. Amended rows are returned unpublished.
+/// Manages a song's holds: the hidden rows that keep its other audio files, as alternates or in the trash
+/// (docs/design/decisions/holds.md). Threading and lifetimes as in editing.hpp. Amended rows are returned
+/// unpublished.
 namespace kadenza::services::library {
 
-/// The song or hold in the trash. Without a `release`, the hold is active again.
+/// Returns the song or hold, amended to be in the trash. Without a `release`, the hold is active again.
 core::Song with_release(const Editing& editing, const core::Song& row,
                         const std::optional<core::Release>& release);
 
-/// Active, released and expired ones.
+/// Returns all holds of the song: active, released and expired.
 core::Task<core::Result<std::vector<core::Song>>> holds_of(const Editing& editing, core::SongId song);
 /// The row that the song's hold on the file of `record` has, or will have once a replica displaces it.
 core::Task<core::Result<core::Song>> hold_of(const Editing& editing, core::Song record);
-/// The alternates that went to the trash with the song, active again.
+/// Returns the alternates that went to the trash with the song, amended to be active again.
 core::Task<core::Result<std::vector<core::Song>>> restored_alternates(const Editing& editing,
                                                                       core::SongId song);
 
 /// Where a song's audio goes when other audio takes its place.
 enum class Displaced : std::uint8_t { kTrash, kAlternate };
-/// An ordinary replacement with the file of the hold `kept`, which also restores an expired song. kConflict
+/// Replaces the song's audio with the file of the hold `kept`, which also restores an expired song. kConflict
 /// if no node has that file, or if the song's audio has changed meanwhile; otherwise fails as an upload does.
 core::Task<core::Result<core::Song>> replace_with_kept_file(const Editing& editing, core::Song song,
                                                             core::Song kept, core::Principal by,

@@ -5,14 +5,14 @@
 
 #include "services/library/editing/editing.hpp"
 
-/// The only way out of the library (docs/design/decisions/holds.md), in two steps. One node exchanges a row
-/// with all of its replicas and marks it as expired. Each replica then deletes its record, and the file goes
-/// with the last record that names it. Both steps fail as SongStore::check_expiry() does. Threading as in
-/// editing.hpp.
+/// Deletes expired trash permanently. This is the only way in which files leave the library
+/// (docs/design/decisions/holds.md), and it has two steps. One node exchanges a row with all of its replicas
+/// and marks it as expired. Each replica then deletes its record, and the file goes with the last record that
+/// names it. Both steps fail as SongStore::check_expiry() does. Threading as in editing.hpp.
 namespace kadenza::services::library {
 
-/// Marks the row. False if it is not in the trash, or has been restored or released anew since it was read.
-/// Fails if a replica does not answer.
+/// Marks the row as expired. False if it is not in the trash, or has been restored or released anew since it
+/// was read. Fails if a replica does not answer.
 core::Task<core::Result<bool>> mark_expired(const Editing& editing, core::Song row, core::Deadline deadline);
 
 /// Deletes this node's record of a marked row. Does nothing for another row, or without a record.

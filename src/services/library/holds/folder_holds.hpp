@@ -7,8 +7,9 @@
 #include "services/library/editing/editing.hpp"
 #include "services/library/referenced_songs.hpp"
 
-/// The holds of library folders, as ReferencedSongs describes them. They are committed on this node alone,
-/// and repair makes the other copies. Threading as in editing.hpp.
+/// Takes and releases the holds of library folders: the hidden rows that keep a folder's files stored.
+/// ReferencedSongs states the contract of each operation. Holds are committed on this node alone, and repair
+/// makes the other copies. Threading as in editing.hpp.
 namespace kadenza::services::library {
 
 core::Task<core::Result<void>> take_hold(const Editing& editing, std::string folder, FolderFile file,

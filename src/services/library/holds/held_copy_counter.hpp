@@ -20,7 +20,8 @@ class HeldCopyCounter {
  public:
   explicit HeldCopyCounter(const Editing& editing) : editing_(editing) {}
 
-  /// In the order of `files`. Fails if this node cannot read its catalogue or its store.
+  /// Returns one result per file, in the order of `files`. Fails if this node cannot read its catalogue or
+  /// its store.
   core::Task<core::Result<std::vector<Backup::File>>> count(std::string folder,
                                                             std::span<const FileSong> files,
                                                             std::span<const NodeInventory> others);

@@ -11,8 +11,8 @@
 
 namespace kadenza::services::library {
 
-/// The trash and the alternates, read from the catalogue's rows; it has no state of its own. `editor` must
-/// outlive it.
+/// Implements core::Trash, which states the contract. It reads the trash and the alternates from the
+/// catalogue's rows; it has no state of its own. `editor` must outlive it.
 class LibraryTrash final : public core::Trash {
  public:
   LibraryTrash(std::shared_ptr<const Editing> editing, core::SongEditor& editor)

@@ -25,7 +25,8 @@ class DatabaseFile {
 
   catalogue::Database& database() { return *database_; }
 
-  /// Whether the next start may skip its checks; at first, whether this one may. Thread-safe.
+  /// Whether the next start may skip its integrity checks. Right after open(), whether this start may.
+  /// Thread-safe.
   bool trusted() const { return trusted_; }
   void set_trusted(bool value) { trusted_ = value; }
 

@@ -18,7 +18,7 @@ namespace kadenza::services::library {
 /// Calls block.
 class Orphans {
  public:
-  /// All of it must outlive the object.
+  /// The referenced objects must outlive this one.
   struct Parts {
     blobs::BlobStore& blobs;
     BlobReferences& references;

@@ -20,7 +20,7 @@ namespace kadenza::services::library {
 /// not trusted, and then on a thread of its own, periodically and when a read meets corruption.
 class Recovery {
  public:
-  /// All of it must outlive the object.
+  /// The referenced objects must outlive this one.
   struct Parts {
     std::filesystem::path data;
     DatabaseFile& file;
@@ -42,7 +42,8 @@ class Recovery {
   /// Waits for the thread. Not thread-safe.
   void stop() { thread_ = {}; }
 
-  /// No other node is expected to name further files. Thread-safe; never blocks.
+  /// Call when the catalogue has caught up with the other nodes, so that files without a row can be treated
+  /// as orphans. Thread-safe; never blocks.
   void note_catalogue_complete();
 
  private:

@@ -6,7 +6,8 @@
 #include "services/media/worker/container.hpp"
 #include "services/media/worker/file_source.hpp"
 
-/// Where a file's audio ends, and where its container says that it should. A read error looks like the end.
+/// Detects truncated files by comparing their size with the length that the container declares. A read error
+/// is treated as the end of the file. Runs in the sandboxed worker.
 namespace kadenza::services::media {
 
 /// The file's size without the ID3v1 and APEv2 tags that taggers append to any format.

@@ -7,7 +7,7 @@
 
 #include "core/song.hpp"
 
-// From the keys and values of any tag format to Kadenza's fields. Pure.
+// Maps the keys and values of any tag format to song fields. Pure functions.
 namespace kadenza::services::media {
 
 core::Tags to_tags(const TagLib::PropertyMap& map);

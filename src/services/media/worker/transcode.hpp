@@ -9,8 +9,8 @@
 
 namespace kadenza::services::media {
 
-/// The worker's side of a transcode, up to but without kEnd. `send` frames one message; the song's blocks are
-/// read from `socket`.
+/// Runs the worker's side of a transcode (transcode_messages.hpp), and blocks until it is done. The caller
+/// sends the final kEnd. `send` frames one message; the song's blocks are read from `socket`.
 core::Result<void> transcode(const TranscodeJob& job, std::uint64_t file_bytes, int socket,
                              void (*send)(std::span<const std::uint8_t>));
 
