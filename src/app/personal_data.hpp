@@ -14,8 +14,8 @@
 
 namespace kadenza::app {
 
-/// core::Listeners on the cluster's documents, or on this node's own if `replicated` is null. All arguments
-/// outlive it.
+/// Builds and owns the core::Listeners service (playlists, stars, plays) and its store. The data is kept in
+/// the cluster's documents, or in `local` if `replicated` is null. The referenced objects must outlive it.
 class PersonalData {
  public:
   PersonalData(distributed::documents::Documents* replicated, services::documents::DocumentStore& local,

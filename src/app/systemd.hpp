@@ -3,6 +3,7 @@
 
 #include <string_view>
 
+/// Integration with systemd. Both functions are safe to call when the node runs without it.
 namespace kadenza::app {
 
 /// Sends a state such as "READY=1" to the service manager, as sd_notify(3) does. Does nothing without one.

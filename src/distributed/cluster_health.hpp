@@ -21,8 +21,8 @@
 
 namespace kadenza::distributed {
 
-/// Counts the copies of every song by asking each member what it holds, and answers that question for others.
-/// Thread-safe. What the parts refer to outlives it.
+/// Counts the copies of every song by asking each member what it holds, and serves this node's inventory to
+/// the others. Thread-safe. What the parts refer to outlives it.
 class ClusterHealth {
  public:
   struct Parts {

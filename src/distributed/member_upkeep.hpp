@@ -21,7 +21,7 @@ namespace kadenza::distributed {
 /// How long a member counts as intermittent after it was away beyond the grace period.
 inline constexpr std::chrono::days kAbsenceMemory{30};
 
-/// For repair::Retention.
+/// The members with such an absence within kAbsenceMemory, for repair::Retention.
 std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::WallTime now);
 
 /// For Member::Parts::member_names.
@@ -45,7 +45,7 @@ class MemberUpkeep {
   /// Gives the exchange the member's neighbours, so neither may run yet.
   explicit MemberUpkeep(Parts parts);
 
-  /// About once a second, one call at a time. Writes only when something has changed.
+  /// Call it about once a second, one call at a time. Writes only when something has changed.
   core::Task<void> round();
 
  private:

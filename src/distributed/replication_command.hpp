@@ -18,7 +18,8 @@ struct ReplicationCommandParts {
   boost::asio::any_io_executor blocking;
 };
 
-/// The control socket's request `replication` (docs/reference/control-socket.md): shows or changes R and W.
+/// Registers the control socket's `replication` request (docs/reference/control-socket.md), which shows or
+/// changes the number of replicas and the write quorum.
 void add_replication_command(control::ControlServer& control, ReplicationCommandParts parts);
 
 }  // namespace kadenza::distributed

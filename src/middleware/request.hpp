@@ -18,7 +18,7 @@ using net::Timeouts;
 
 /// A request to a node. Its route decides whether it may be repeated, unless the caller overrides that.
 struct Request : net::Request {
-  bool has_own_login = false;  ///< who asks is in the request itself, the same for every server
+  bool has_own_login = false;  ///< the request carries credentials that are valid on every node
 
   Request(boost::beast::http::verb method, std::string_view target) : net::Request(method, target) {
     repeatable = is_repeatable(method, target);

@@ -35,9 +35,9 @@ class ClusterAccess {
   /// Where a member has been verified to accept connections.
   virtual std::optional<distributed::kademlia::Endpoint> dialled_endpoint(
       const core::NodeId& member) const = 0;
-  /// Until the node serves other members, the seeds.
+  /// The contacts that this node knows. Until it serves other members, these are the seeds.
   virtual std::vector<distributed::kademlia::Contact> known_contacts() const = 0;
-  /// Where a member is; from memory or by a lookup.
+  /// Finds a member's contact, in memory or by a lookup.
   virtual core::Task<core::Result<distributed::kademlia::Contact>> find_contact(core::NodeId id,
                                                                                 core::Deadline deadline) = 0;
 };

@@ -15,7 +15,8 @@
 
 namespace kadenza::operations {
 
-/// The scrobbler on the real network, with its senders running from construction until stop(). Thread-safe.
+/// Owns the scrobbler and its HTTP client, and runs the tasks that send plays to the scrobbling services from
+/// construction until stop(). Thread-safe.
 class Scrobbling {
  public:
   /// The references outlive it.

@@ -8,8 +8,8 @@
 
 namespace kadenza::distributed::catalogue {
 
-/// One member's catalogue, for a joining node that does not serve its own yet. Errors are those of the RPC.
-/// `peers` and `clock` outlive the result.
+/// Gives access to one member's catalogue by RPC, for a joining node that does not serve its own yet. Errors
+/// are those of the RPC. `peers` and `clock` outlive the result.
 services::library::ClusterRows rows_of_member(peers::Peers& peers, const core::Clock& clock,
                                               const kademlia::Contact& member);
 

@@ -63,7 +63,7 @@ class CatchUpState {
 
   /// kUnavailable unless has_rows().
   core::Task<core::Result<void>> await_rows(core::Deadline deadline) const;
-  /// Until a node that has just started or woken has found another.
+  /// Waits until a node that has just started or woken has found another.
   core::Task<void> await_neighbour(core::Deadline deadline) const;
   /// For a folder scan. kUnavailable while this node may not know which songs its own files became.
   core::Task<core::Result<void>> await_own_history() const;
@@ -72,7 +72,7 @@ class CatchUpState {
   enum class Phase { kCurrent, kCatchingUp, kCutOff };
 
   Phase phase() const;
-  /// With the lock held.
+  /// The caller holds the lock.
   bool has_slept() const;
   core::Task<void> wait_while(std::function<bool()> is_pending, core::Deadline deadline) const;
   core::Error refusal() const;

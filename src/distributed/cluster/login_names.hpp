@@ -8,7 +8,8 @@
 #include "services/crdt/final_map.hpp"
 #include "services/crdt/stamp.hpp"
 
-/// Which account has which login name (docs/design/decisions/accounts.md). Pure.
+/// Resolves conflicts between accounts that were created with the same login name
+/// (docs/design/decisions/accounts.md). The functions are pure.
 namespace kadenza::distributed::cluster {
 
 /// The id of the account that the write with this stamp creates. Ids sort in the order of creation.

@@ -33,7 +33,7 @@ class PeerMonitor {
   /// `instance` differs for each start of a process.
   void observe(const core::NodeId& member, core::WallTime its_clock, std::uint64_t instance,
                std::string_view location);
-  /// Another node has seen `member` run at both locations.
+  /// Records that another node has seen `member` run at both locations.
   void report_twin(const core::NodeId& member, std::string_view location, std::string_view twin);
   Findings findings(const core::NodeId& member) const;
 

@@ -10,6 +10,8 @@
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/peer_monitor.hpp"
 
+/// Derives warnings for the operator from the cluster document and the findings of PeerMonitor. It uses only
+/// local state and calls no other node.
 namespace kadenza::distributed::cluster {
 
 /// Something about a member that its operator should fix.

@@ -28,11 +28,11 @@ class AddressBook {
   /// The other members that have a record. Those likely to accept connections from anywhere come first;
   /// among equals each node has an order of its own, which spreads the load.
   std::vector<core::NodeId> ranked() const;
-  /// The beginning of ranked(): those worth trying as a relay.
+  /// The leading members of ranked(), which are worth trying as a relay.
   std::vector<core::NodeId> relay_candidates() const;
   /// The rest of ranked() that has a public address: its owner may have forwarded the port since its record.
   std::vector<core::NodeId> fallback_relays() const;
-  /// Another member has a public address and is not known to be unreachable.
+  /// Whether another member has a public address and is not known to be unreachable.
   bool spans_internet() const;
 
  private:

@@ -46,7 +46,7 @@ struct AddressRecord {
   friend bool operator==(const AddressRecord&, const AddressRecord&) = default;
 };
 
-/// A node id in a protobuf field, and back.
+/// Convert a node id to and from a protobuf bytes field.
 inline std::string to_field(const core::NodeId& id) {
   return {id.bytes.begin(), id.bytes.end()};
 }

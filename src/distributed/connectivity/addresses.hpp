@@ -16,7 +16,8 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// Routed on the internet: not loopback, link-local, private (RFC 1918, RFC 4193) or shared (RFC 6598).
+/// Whether the address is routed on the internet: not loopback, link-local, private (RFC 1918, RFC 4193) or
+/// shared (RFC 6598).
 bool is_public(const kademlia::Endpoint& endpoint) noexcept;
 
 /// Resolves "HOST:PORT" anew each time. One query per name is under way at most, so that a DNS server that

@@ -7,7 +7,8 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// A token bucket that holds 50 ms of the rate. Not thread-safe.
+/// Limits a byte rate with a token bucket that allows bursts of 50 ms. It only computes delays: the caller
+/// supplies the time and does the waiting. Not thread-safe.
 class BandwidthLimiter {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;

@@ -40,7 +40,7 @@ class Connectivity {
     rpc::PeerConnections& peers;
     rpc::RpcServer& server;
     rpc::KademliaDriver& kademlia;
-    /// What this node is configured with and what its interfaces have now, "HOST:PORT".
+    /// Returns the configured addresses and the current ones of the network interfaces, as "HOST:PORT".
     std::function<std::vector<std::string>()> addresses;
     /// Writes the signed record into the cluster document and spreads it.
     std::function<core::Task<void>(std::string)> publish;
@@ -53,12 +53,12 @@ class Connectivity {
   Connectivity& operator=(const Connectivity&) = delete;
   ~Connectivity();
 
-  /// Before anything is served.
+  /// Registers the RPC handlers. Call it before the server starts.
   void serve(peers::Handlers& handlers);
   /// For RpcServer::Options::on_preamble.
   void on_preamble(const rpc::Preamble& preamble, rpc::Socket socket);
   void start();
-  /// Also removes the port mapping. Once, before the server stops.
+  /// Stops the background tasks and removes the port mapping. Call it once, before the server stops.
   core::Task<void> stop();
 
   /// A contact that is good enough to call a member that has published its addresses.
@@ -71,7 +71,7 @@ class Connectivity {
   void set_domain_addresses(std::vector<std::string> hosts);
   /// Join tokens carry this name, which outlasts a change of address. Empty: none.
   void set_domain_name(std::string name);
-  /// This node is behind NAT and has no relay: no member is reachable.
+  /// Whether this node is behind NAT and has no relay, because no member is reachable.
   bool cut_off() const;
   /// Fills in `connectivity`, and the paths of the members.
   void describe(core::NetworkSnapshot& snapshot) const;

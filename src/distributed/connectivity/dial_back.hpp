@@ -40,7 +40,7 @@ class DialBack {
   };
   explicit DialBack(Parts parts) : parts_(std::move(parts)) {}
 
-  /// Before anything is served.
+  /// Registers the RPC handler. Call it before the server starts.
   void serve(peers::Handlers& handlers);
   /// Asks up to three members to dial this node's addresses, and `port` at the address that they see.
   /// `on_failure` is called for each member that could not connect.

@@ -37,7 +37,7 @@ class Dialer {
   std::vector<rpc::Route> routes(const kademlia::Contact& to) const;
   /// Grows when this node or `to` publishes a new address record, or the domain has new addresses.
   std::uint64_t routes_version(const core::NodeId& to) const;
-  /// The other members that may relay to a node, those that answered last first.
+  /// The other members that may relay to a node, starting with those that answered last time.
   std::vector<core::NodeId> relays_of(const core::NodeId& node, const AddressRecord& record) const;
   /// As Connectivity::set_domain_addresses().
   void set_domain_addresses(std::vector<std::string> hosts);
@@ -50,7 +50,8 @@ class Dialer {
   void add_relay_routes(std::vector<rpc::Route>& routes, const core::NodeId& to,
                         const AddressRecord& record) const;
   Opening open_address(std::string address, rpc::TimePoint deadline) const;
-  /// Asks the node to connect to us: itself if `relay` is this node, otherwise through that relay.
+  /// Asks the node to connect to this one. The request goes directly if `relay` is this node, otherwise
+  /// through that relay.
   Opening open_reversed(core::NodeId to, core::NodeId relay, rpc::TimePoint deadline) const;
   core::Task<core::Result<rpc::Socket>> call_back(core::NodeId to, core::NodeId relay,
                                                   rpc::TimePoint deadline) const;

@@ -26,7 +26,7 @@ class KademliaTunnel final : public rpc::KademliaDriver::Tunnel {
   };
   explicit KademliaTunnel(Parts parts) : parts_(parts) {}
 
-  /// Before anything is served.
+  /// Registers the RPC handler. Call it before the server starts.
   void serve(peers::Handlers& handlers);
 
   Known known(const core::NodeId& node) const override;

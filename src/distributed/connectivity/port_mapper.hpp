@@ -13,7 +13,8 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// Keeps a port mapped at the router. One thread at a time, except for state().
+/// Keeps a port forwarded at the home router. It has no timer: its owner calls renew() repeatedly and reads
+/// the outcome from state(). One thread at a time, except for state().
 class PortMapper {
  public:
   /// Makes the gateways to try, in order.

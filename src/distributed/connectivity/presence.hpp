@@ -15,8 +15,9 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// Keeps this node's own address record true: follows its addresses and its port mapping, has it dialled
-/// back, and publishes each change. On the strand of `tasks` unless noted; all parts outlive it.
+/// Keeps this node's own address record up to date: watches the node's addresses and port mapping, tests its
+/// reachability with DialBack, and publishes each change. Call it on the strand of `tasks` unless noted; all
+/// parts outlive it.
 class Presence {
  public:
   struct Parts {
@@ -31,7 +32,7 @@ class Presence {
   explicit Presence(Parts parts);
 
   void start();
-  /// What is known now, which may not be published yet. Any thread.
+  /// The current record, which may not be published yet. Any thread.
   AddressRecord record() const;
 
  private:

@@ -27,10 +27,10 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// This node as a relay. Members that accept no connections keep a long poll open here; on request one of
-/// them connects here, and its socket is joined to the caller's. The relay sees TLS records only, and
-/// connects only to the verified address of a member. On the strand of `tasks` unless noted; all parts
-/// outlive it.
+/// Relays connections between nodes that cannot connect directly. Members that accept no connections keep a
+/// long poll open here; on request one of them connects here, and its socket is joined to the caller's. The
+/// relay sees TLS records only, and connects only to the verified address of a member. Call it on the strand
+/// of `tasks` unless noted; all parts outlive it.
 class Relay {
  public:
   struct Parts {
@@ -38,21 +38,21 @@ class Relay {
     Rendezvous& rendezvous;
     std::uint64_t bytes_per_second = 0;  ///< of all circuits together
     std::function<bool(const core::NodeId&)> is_member;
-    /// The issuer whose authority's fingerprint begins like this.
+    /// Finds an issuer by a prefix of its certificate authority's fingerprint.
     std::function<std::optional<core::NodeId>(const rpc::Preamble::Value&)> issuer;
     /// Where a reachable member was dialled back.
     std::function<std::optional<kademlia::Endpoint>(const core::NodeId&)> address;
   };
   explicit Relay(Parts parts) : parts_(std::move(parts)) {}
 
-  /// Adds Listen and Open. Before anything is served.
+  /// Registers the Listen and Open RPCs. Call it before the server starts.
   void serve(peers::Handlers& handlers);
-  /// Ends the long polls; no more are taken.
+  /// Ends the long polls and refuses new ones.
   void close();
 
-  /// A connection that a client of this relay opens on request. kUnavailable.
+  /// Asks a client of this relay to connect here and returns that connection, or kUnavailable.
   core::Task<core::Result<rpc::Socket>> summon(core::NodeId client, bool for_joiner, rpc::TimePoint deadline);
-  /// Takes a stranger who wants to enrol at an issuer.
+  /// Relays the connection of a node that is not a member yet to the issuer at which it wants to enrol.
   void admit_joiner(const rpc::Preamble::Value& authority, rpc::Socket socket);
 
   // Any thread:

@@ -18,8 +18,8 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// This node as a client of two relays: it polls them, and opens a connection for each offer. On the strand
-/// of `tasks` unless noted; all parts outlive it.
+/// Keeps this node reachable through two relays. It long-polls them and opens a connection for each offer,
+/// which announces a caller. Call it on the strand of `tasks` unless noted; all parts outlive it.
 class RelayClient {
  public:
   struct Parts {
@@ -36,7 +36,8 @@ class RelayClient {
   };
   explicit RelayClient(Parts parts) : parts_(std::move(parts)) {}
 
-  /// Replaces relays that failed, or leaves all. To be called about once a second.
+  /// Replaces relays that failed, or disconnects from all if `wanted` is false. To be called about once a
+  /// second.
   void update(bool wanted);
   /// Any thread.
   std::vector<Connected> connected() const;

@@ -16,8 +16,8 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// Matches incoming connections with those who expect them, by a random ticket that is good once. Everything
-/// on one strand.
+/// Matches incoming connections with the coroutines that wait for them, by a random single-use ticket. Call
+/// it only on its strand. It must outlive every Expected.
 class Rendezvous {
  public:
   /// A ticket, valid while this object lives.

@@ -11,7 +11,8 @@
 #include "services/documents/document.hpp"
 #include "services/documents/edit.hpp"
 
-/// Documents are defined in the Services layer, because a standalone node has them too.
+/// Imports the document types from `services`, where they are defined because standalone nodes use them too,
+/// and adds the timeout and retry rules for transferring documents.
 namespace kadenza::distributed::documents {
 
 // NOLINTBEGIN(misc-unused-using-decls)
@@ -25,7 +26,8 @@ using services::documents::kMergedBytesMax;
 using services::documents::NextStamp;
 // NOLINTEND(misc-unused-using-decls)
 
-/// For a transfer that no client waits for. It is enough on a link of 0.5 Mbit/s that eight transfers share.
+/// The timeout of a transfer that no client waits for. It is enough on a link of 0.5 Mbit/s that eight
+/// transfers share.
 constexpr core::Duration transfer_timeout(std::uint64_t document_bytes) {
   constexpr std::uint64_t kBytesPerSecond = 7'000;
   return std::chrono::seconds(5 + document_bytes / kBytesPerSecond);

@@ -13,8 +13,9 @@
 
 namespace kadenza::distributed::documents {
 
-/// Documents for repair::HandOver. A request carries the state, which the replica merges into its own. One
-/// coroutine at a time; the references outlive it.
+/// Lets repair::HandOver move documents to their assigned replicas and delete the local copies. A request
+/// carries the state, which the replica merges into its own. One coroutine at a time; the references outlive
+/// it.
 class DocumentHandoff final : public repair::HandoffSource {
  public:
   DocumentHandoff(Copies& copies, peers::Peers& peers, const core::Clock& clock)
@@ -25,7 +26,7 @@ class DocumentHandoff final : public repair::HandoffSource {
                                                          std::vector<core::NodeId> instead_of) override;
   core::Task<void> delete_copy(repair::HeldCopy copy) override;
 
-  /// On any thread.
+  /// The number of copies deleted so far. Thread-safe.
   std::uint64_t deleted() const noexcept { return deleted_; }
 
  private:

@@ -39,9 +39,10 @@ class LargeStates : public std::enable_shared_from_this<LargeStates> {
               core::Timers& timers)
       : strand_(strand), peers_(peers), clock_(clock), ended_(strand, timers) {}
 
-  /// That version or a later one. kDeadlineExceeded, or the error of the call to `from`.
+  /// Returns the wanted version or a later one. Fails with kDeadlineExceeded, or the error of the call to
+  /// `from`.
   core::Task<core::Result<State>> get(Wanted wanted, kademlia::Contact from, core::Deadline deadline);
-  /// A state that this node is writing, and need not read back.
+  /// Caches a state that this node is writing, so that it need not be downloaded again.
   void remember(const core::DocumentId& id, const std::string& state);
 
  private:

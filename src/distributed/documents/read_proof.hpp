@@ -11,7 +11,8 @@
 #include "distributed/placement/directory.hpp"
 #include "distributed/placement/partition.hpp"
 
-/// What the replies to a read of a document prove (docs/design/replication.md). Pure.
+/// Decides whether the replies to a document read include every acknowledged write, and whether missing
+/// copies prove that the document does not exist (docs/design/replication.md). The functions are pure.
 namespace kadenza::distributed::documents {
 
 struct ReadReplies {
@@ -35,8 +36,9 @@ struct CatchUp {
   bool began_empty = false;     ///< it is a new member, or has a new disk
 };
 
-/// Whether a missing copy on `self` means something: the nodes that it has not caught up with are too few to
-/// have all copies of a document of this partition. `members` as in ReadReplies.
+/// Whether a missing copy on `self` is evidence that the document does not exist. It is if the nodes that it
+/// has not caught up with are too few to have all copies of a document of this partition. `members` as in
+/// ReadReplies.
 bool is_synchronised(const CatchUp& catch_up, const core::NodeId& self,
                      std::vector<kademlia::Contact> members, const placement::Partition& partition,
                      const cluster::Settings& settings);
@@ -51,7 +53,8 @@ enum class Proof {
 /// one node, so it needs one.
 std::size_t replies_needed(const cluster::Settings& settings, std::size_t members);
 
-/// Only the C nearest members count, because a node of a large cluster knows no more.
+/// Whether the online nodes are a minority. Only the C nearest members count, because a node of a large
+/// cluster knows no more.
 bool is_minority(std::size_t online, std::size_t members, const cluster::Settings& settings);
 
 Proof proof_of(const ReadReplies& read, const placement::Partition& partition,

@@ -8,6 +8,7 @@
 #include "core/clock.hpp"
 #include "distributed/domain/replies.hpp"
 
+/// Parses the output of lego, the ACME client that operations::Lego runs. The functions are pure.
 namespace kadenza::distributed::domain {
 
 /// The TXT value in a line "… present _acme-challenge.NAME. VALUE", which lego's hook prints.
@@ -17,7 +18,7 @@ std::optional<std::string> parse_challenge(std::string_view line, std::string_vi
 /// version "dev", so the number cannot be checked.
 core::Result<void> check_lego_flags(std::string_view help);
 
-/// An overloaded authority has counted nothing against its limits.
+/// Whether the certificate authority was overloaded. Such an attempt does not count against its rate limits.
 bool is_authority_busy(const Failure& failure);
 
 /// Why lego failed, from the end of its output. lego drops the Retry-After header, so the time of a rate

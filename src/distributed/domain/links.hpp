@@ -5,7 +5,8 @@
 #include <string_view>
 #include <vector>
 
-/// Which of a node's addresses open where. Without hairpin NAT, no single one works both at home and outside.
+/// Chooses the base URLs for links to a node, and says from where each works. Without hairpin NAT, no single
+/// URL works both at home and outside.
 namespace kadenza::distributed::domain {
 
 /// What a node has found out about the domain's own name.
@@ -23,8 +24,8 @@ struct LinkBase {
   friend bool operator==(const LinkBase&, const LinkBase&) = default;
 };
 
-/// The best first. `lan_name` and `lan_address` are URLs, or empty. The bare address stays in the list
-/// because some routers drop DNS answers with private addresses.
+/// Returns the base URLs, the best first. `lan_name` and `lan_address` are URLs, or empty. The bare address
+/// stays in the list because some routers drop DNS answers with private addresses.
 std::vector<LinkBase> link_bases(const Access& access, const std::string& domain, const std::string& lan_name,
                                  const std::string& lan_address);
 

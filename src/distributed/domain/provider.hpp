@@ -25,8 +25,8 @@ using RecordValues = std::vector<std::string>;
 /// Records of one type by label; the domain itself has the empty label.
 using AddressRecords = std::map<std::string, RecordValues>;
 
-/// The domain's records at its DNS provider. Every write is read back, and fails with kUnavailable if the
-/// provider has stored something else. Keeps no state; must outlive its calls.
+/// Reads and writes the domain's records at its DNS provider. Every write is read back, and fails with
+/// kUnavailable if the provider has stored something else. Keeps no state; must outlive its calls.
 class DnsProvider {
  public:
   /// Returns the body of a reply that check_reply() accepts.
@@ -41,7 +41,7 @@ class DnsProvider {
   virtual core::Task<Outcome<std::string>> check_token() = 0;
   /// Fails if the name seems to serve something else, whose addresses publishing would delete.
   virtual core::Task<Outcome<>> check_unused();
-  /// Empty without has_record_sets().
+  /// Lists the records of a type. The result is empty unless has_record_sets() holds.
   virtual core::Task<Outcome<AddressRecords>> list(RecordType type) = 0;
   /// Points the name at the IPv4 address that the provider sees, and returns that.
   virtual core::Task<Outcome<RecordValues>> detect_address() = 0;

@@ -9,7 +9,8 @@
 
 #include "distributed/domain/provider.hpp"
 
-/// The implementations of DnsProvider, and what they share.
+/// Factories for each provider's implementation of DnsProvider, and their shared parsing helpers.
+/// make_provider() chooses among them.
 namespace kadenza::distributed::domain {
 
 std::unique_ptr<DnsProvider> make_cloudflare(const Config& config, DnsProvider::Send send);
@@ -20,11 +21,11 @@ std::unique_ptr<DnsProvider> make_duckdns(const Config& config, DnsProvider::Sen
 std::string string_at(const boost::json::value& json, std::string_view pointer);
 /// Adds a value that the provider sent. kUnavailable for an invalid address.
 core::Result<void> add_value(RecordValues& values, RecordType type, std::string text);
-/// As in a zone file: a text has quotes.
+/// Formats a value as in a zone file, where TXT values are quoted.
 std::string presentation(RecordType type, const std::string& value);
 std::unexpected<core::Error> unreadable_records();
 
-/// deSEC's list of record sets.
+/// Parses deSEC's list of record sets.
 core::Result<AddressRecords> parse_records(std::string_view body, RecordType type = RecordType::kA);
 
 }  // namespace kadenza::distributed::domain

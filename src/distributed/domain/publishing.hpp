@@ -13,8 +13,8 @@
 #include "distributed/domain/provider.hpp"
 #include "distributed/domain/records.hpp"
 
-/// Which addresses the domain's names have. DNS itself is the shared state, so nodes that cannot reach each
-/// other still act on the same facts.
+/// Pure rules that decide which addresses the domain's DNS records should have; operations::Publisher applies
+/// them. DNS itself is the shared state, so nodes that cannot reach each other still act on the same facts.
 namespace kadenza::distributed::domain {
 
 inline constexpr std::size_t kPublishedMax = 8;
@@ -39,7 +39,8 @@ struct AddressPlan {
   friend bool operator==(const AddressPlan&, const AddressPlan&) = default;
 };
 
-/// None: leave the name as it is. The last address is only ever replaced, never removed.
+/// Plans the domain's A records, or returns none to leave them unchanged. The last address is only ever
+/// replaced, never removed.
 ///
 /// A node that nobody could test may be behind a firewall, or be probing its own router. So it removes only
 /// addresses that other members claim. If all seem dead it has the provider detect its own, but in place of

@@ -15,7 +15,9 @@
 #include "domain.pb.h"
 #include "services/accounts/account_keys.hpp"
 
-/// The cluster's domain (docs/guides/https.md). Nothing in this namespace does I/O or reads a clock.
+/// Reads and writes the domain's settings, certificates and rate-limit ledgers in the cluster document
+/// (docs/guides/https.md). A returned Write takes effect when the caller passes it to the document. Nothing
+/// in this namespace does I/O or reads a clock.
 namespace kadenza::distributed::domain {
 
 using Config = v1::DomainConfig;
@@ -76,7 +78,8 @@ Write remove_certificate(std::string key);
 Write remove_domain(Keys keys, const State& state);
 Write put_node(core::NodeId node, const v1::DomainNode& record);
 Write change_ledger(core::NodeId node, std::function<void(Ledger&)> change);
-/// Seals again what has a key older than the previous one. Never wins against a concurrent change.
+/// Re-encrypts the entries that are sealed with a key older than the previous one. Never wins against a
+/// concurrent change.
 Write reseal(Keys keys);
 
 }  // namespace kadenza::distributed::domain

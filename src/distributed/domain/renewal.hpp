@@ -11,7 +11,7 @@
 #include "core/ids.hpp"
 #include "distributed/domain/records.hpp"
 
-/// Who orders a certificate, and when.
+/// Pure rules that decide which node orders a certificate, and when.
 ///
 /// A node orders when three things hold: its turn has come, it has known that for its settling time, and no
 /// hold applies. Turns follow the order of all members' ids, so they do not depend on who seems alive, and
@@ -24,8 +24,8 @@ namespace kadenza::distributed::domain {
 /// lifetime. Zero if there is none, or if a removed member has its key.
 core::WallTime renewal_turn(const State& state, std::size_t rank);
 
-/// Long enough to hear of another node's certificate, and for each online member before it to finish an
-/// order.
+/// How long a node waits before it orders: long enough to learn of another node's certificate, and for each
+/// online member before it to finish an order.
 core::Duration settling_time(std::size_t online_rank);
 
 enum class Initiator : std::uint8_t {
@@ -39,7 +39,7 @@ struct Hold {
   core::WallTime until{};
 };
 
-/// The longest reason why `self` may not order for `config` now.
+/// Of the holds that keep `self` from ordering for `config` now, returns the one that ends last.
 std::optional<Hold> order_hold(const State& state, const Config& config, const core::NodeId& self,
                                Initiator initiator, core::WallTime now);
 

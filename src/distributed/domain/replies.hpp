@@ -10,6 +10,8 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 
+/// The requests, replies and errors of calls to DNS providers and certificate authorities, with their
+/// parsers. The caller does the I/O.
 namespace kadenza::distributed::domain {
 
 /// A request to the DNS provider or the certificate authority. Holds the token: never log it.
@@ -29,7 +31,7 @@ struct HttpReply {
   std::string date = {};
 };
 
-/// An error of an outside service, which may have said when to come back.
+/// An error of an outside service, which may have said when to retry.
 struct Failure : core::Error {
   // NOLINTNEXTLINE(google-explicit-constructor): lets KADENZA_TRY pass a plain error on
   Failure(core::Error error, core::WallTime not_before = {})

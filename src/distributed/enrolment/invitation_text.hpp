@@ -10,7 +10,7 @@
 /// What `kadenza cluster invite` prints beside the token. Pure.
 namespace kadenza::distributed::enrolment {
 
-/// Starts a new node that other nodes and listeners can reach.
+/// The command line that starts a new node that other nodes and listeners can reach.
 std::string join_command(const identity::JoinToken& token);
 
 /// A warning if the token works in the issuer's local network but not beyond it.

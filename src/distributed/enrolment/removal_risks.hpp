@@ -11,6 +11,8 @@
 #include "core/ids.hpp"
 #include "distributed/enrolment/membership.hpp"
 
+/// The safety check before a member is removed. The caller gathers the facts from the cluster, and
+/// check_removal() decides whether the operator must confirm.
 namespace kadenza::distributed::enrolment {
 
 /// What a node has found out before it removes a member.

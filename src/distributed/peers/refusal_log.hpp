@@ -15,9 +15,9 @@
 
 namespace kadenza::distributed::peers {
 
-/// Data of other nodes that this node refuses for a reason that no retry changes. Anti-entropy offers it
-/// again in every round, so a refusal is logged once, and `kadenza doctor` shows it while it recurs.
-/// Thread-safe; the clock must outlive it.
+/// Records data from other nodes that this node rejects permanently. Anti-entropy offers it again in every
+/// round, so a refusal is logged once, and `kadenza doctor` shows it while it recurs. Thread-safe; the clock
+/// must outlive it.
 class RefusalLog {
  public:
   static constexpr std::chrono::minutes kLifetime{15};  ///< many rounds

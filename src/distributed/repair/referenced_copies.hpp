@@ -46,9 +46,9 @@ class ReferencedCopies {
   };
   explicit ReferencedCopies(Parts parts) : parts_(parts), started_(parts_.clock.now()) {}
 
-  /// Before the song enters the held copies, and whenever its files change.
+  /// Call it before the song enters the held copies, and whenever its files change.
   void note(const core::Song& song);
-  /// Before the song leaves them. True if it had a reference.
+  /// Call it before the song leaves the held copies. True if it had a reference.
   bool note_removed(const core::Song& song);
 
   /// Brings the held copies up to date. True if a copy that others may rely on has failed or gone.
@@ -57,7 +57,7 @@ class ReferencedCopies {
   /// The readable references that do not count. Each may be the song's last copy all the same.
   std::vector<HeldCopy> uncounted() const;
   Kind kind(const core::SongId& id) const;
-  /// Whether this node has nothing but a reference, or may have.
+  /// Whether this node has only a reference to the song's file, or has not classified it yet.
   bool is_reference(const core::SongId& id) const { return kind(id) != Kind::kStored; }
 
  private:

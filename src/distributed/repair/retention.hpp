@@ -15,8 +15,8 @@
 
 namespace kadenza::distributed::repair {
 
-/// Which surplus copies stay: those that this node would have to copy again the next time an intermittent
-/// member is away (docs/operations/replicas.md). One coroutine at a time.
+/// Decides which surplus copies this node keeps: those that this node would have to copy again the next time
+/// an intermittent member is away (docs/operations/replicas.md). One coroutine at a time.
 class Retention {
  public:
   struct Options {
@@ -29,12 +29,14 @@ class Retention {
   Retention(Options options, cluster::LiveSettings settings, const core::Clock& clock, core::Duration recheck)
       : options_(std::move(options)), settings_(std::move(settings)), clock_(clock), recheck_(recheck) {}
 
-  /// Takes the state that the other functions use. False when nothing is retained in this round.
+  /// Takes a snapshot of the state that the other functions use. False when nothing is retained in this
+  /// round.
   bool begin_round(bool may_retain);
-  /// Whether `self`, which is no replica, retains the songs of the partition with this order.
+  /// Whether `self`, which is no replica, retains the songs of the partition with this preference list.
   bool retains(const placement::Order& order, const core::NodeId& self) const;
 
-  /// The replicas have confirmed that they have the song. That makes them read it, so it is not asked daily.
+  /// Records that the replicas have confirmed their copies. Confirming makes them read the file, so the
+  /// result is cached for `recheck`.
   void note_confirmed(const RowVersion& song, const Duty& duty);
   bool is_confirmed(const RowVersion& song, const Duty& duty) const;
 

@@ -18,7 +18,8 @@
 
 namespace kadenza::distributed::repair {
 
-/// Songs for HandOver. A request names them, and the replica copies what it lacks. One coroutine at a time.
+/// Lets HandOver move songs to their assigned replicas and delete the local copies. A request names the
+/// songs, and the replica copies what it lacks. One coroutine at a time.
 class SongHandoff final : public HandoffSource {
  public:
   /// All outlive it.

@@ -7,6 +7,7 @@
 
 #include "distributed/replication/replicator.hpp"
 
+/// The quorum write of an upload, run by the entry node after it has claimed the song (upload_claim.hpp).
 namespace kadenza::distributed::replication {
 
 struct ReplicaWrite {

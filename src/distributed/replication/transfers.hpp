@@ -37,11 +37,12 @@ class Transfers {
 
   /// Resumes a suspended transfer of this audio, or makes one without a file. It ends with its last owner.
   std::shared_ptr<Transfer> begin(const core::Digest& audio);
-  /// Keeps it for kRetention, if there is anything to resume. The timer runs on `executor`.
+  /// Keeps an interrupted transfer for kRetention, if there is anything to resume. The timer runs on
+  /// `executor`.
   void suspend(std::shared_ptr<Transfer> transfer, const boost::asio::any_io_executor& executor);
   /// Frees the disk space of suspended transfers; false when there were none.
   bool discard_suspended();
-  /// Nothing when there is no transfer of this audio.
+  /// The bytes received so far, or nothing when there is no transfer of this audio.
   std::optional<std::uint64_t> received(const core::Digest& audio) const;
 
  private:

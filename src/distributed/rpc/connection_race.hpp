@@ -19,7 +19,7 @@
 namespace kadenza::distributed::rpc {
 
 /// Tries the routes to one node, staggered as in Happy Eyeballs (RFC 8305). A route has won only after the
-/// TLS handshake, because a private address may belong to another machine here. Everything on one strand;
+/// TLS handshake, because a private address may belong to another machine here. Call it only on its strand;
 /// its attempts keep it alive.
 class ConnectionRace : public std::enable_shared_from_this<ConnectionRace> {
  public:
@@ -27,11 +27,12 @@ class ConnectionRace : public std::enable_shared_from_this<ConnectionRace> {
 
   struct Hooks {
     std::function<Connection(OpenLink)> make;
-    /// May come again: attempts under way go on after a relayed route has won, since one may be direct.
+    /// May be called more than once: running attempts continue after a relayed route has won, since one may
+    /// be direct.
     std::function<void(Connection)> won;
-    /// No route has won. The refusal is that of the first node which answered and was not trusted.
+    /// Called if no route has won. The refusal is that of the first node which answered and was not trusted.
     std::function<void(const core::Error&, std::optional<Refusal>)> lost;
-    /// Last, once.
+    /// Called once, after all other hooks.
     std::function<void()> ended;
   };
 

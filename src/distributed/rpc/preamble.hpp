@@ -10,8 +10,8 @@
 
 namespace kadenza::distributed::rpc {
 
-/// What a connection to the RPC port begins with, instead of TLS, when it is not a request for that node's
-/// server but one end of a reversed or relayed link (docs/reference/wire.md).
+/// The header that a connection to the RPC port sends in place of a TLS handshake, to mark itself as one end
+/// of a reversed or relayed link (docs/reference/wire.md).
 struct Preamble {
   enum class Kind : std::uint8_t {
     kTicket = 'T',  ///< `value` is a one-time secret that was agreed on over TLS
@@ -27,7 +27,7 @@ struct Preamble {
 /// The byte with which a relay answers Preamble::Kind::kJoin.
 enum class JoinRelayStatus : std::uint8_t { kConnected, kIssuerAbsent, kRateLimited };
 
-/// Connects and sends the preamble. As connect_to().
+/// Connects and sends the preamble. Errors are those of connect_to().
 core::Task<core::Result<Socket>> connect_with(Preamble preamble, kademlia::Endpoint to, TimePoint deadline);
 /// Reads exactly a preamble; none when something else arrives.
 core::Task<std::optional<Preamble>> read_preamble(Socket& socket);

@@ -22,7 +22,8 @@ namespace kadenza::distributed::rpc {
 using Socket = boost::asio::ip::tcp::socket;
 using TimePoint = std::chrono::steady_clock::time_point;
 
-/// What carries a connection. Whatever it is, the caller is the TLS client and the other node the server.
+/// How a connection was established. In every case the caller is the TLS client and the other node the
+/// server.
 struct Link {
   enum class Kind : std::uint8_t {
     kDialled,   ///< we connected to `endpoint`
@@ -48,11 +49,11 @@ struct Route {
   std::function<core::Task<core::Result<OpenLink>>(TimePoint deadline)> open;
 };
 
-/// A TCP connection on the executor of the coroutine. kUnavailable.
+/// Opens a TCP connection on the calling coroutine's executor. Fails with kUnavailable.
 core::Task<core::Result<Socket>> connect_to(kademlia::Endpoint to, TimePoint deadline);
 Route direct_route(kademlia::Endpoint to, std::chrono::milliseconds delay = {});
 
-/// The same connection on another executor. No operation may be pending on it.
+/// Moves a connection to another executor. No operation may be pending on it.
 Socket move_to(const boost::asio::any_io_executor& executor, Socket socket);
 
 /// Closes a socket at a deadline, unless this object ends first. On the socket's strand.

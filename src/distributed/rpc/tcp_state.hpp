@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cstdint>
 
+/// Reads a socket's TCP statistics from the kernel, which show whether a slow connection still makes
+/// progress.
 namespace kadenza::distributed::rpc {
 
 /// What the kernel knows of a connection's sending side.

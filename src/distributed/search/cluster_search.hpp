@@ -23,10 +23,10 @@ class ClusterSearch {
  public:
   explicit ClusterSearch(SearchParts parts);
 
-  /// Adds the methods of the service Search. Before anything is served.
+  /// Registers the handlers of the Search RPC service. Call it before the server starts.
   void serve(peers::Handlers& handlers);
   void start();
-  /// Resumes when what start() began has ended. Once.
+  /// Stops the background tasks and waits for them. Call it once.
   core::Task<void> stop() { return background_.stop(); }
 
   /// Shards that nobody answers for make the results partial, never an error. kInvalidArgument as in

@@ -11,7 +11,8 @@
 
 KADENZA_METHOD(kadenza::v1::FindHitsRequest, kadenza::v1::FindHitsReply, "/kadenza.v1.Search/FindHits");
 
-/// The messages of proto/search.proto. What comes from another node is checked: kInvalidArgument.
+/// Converts shard queries and hits to and from the messages of proto/search.proto. Messages from other nodes
+/// are validated, and a malformed one gives kInvalidArgument.
 namespace kadenza::distributed::search {
 
 std::string pack_shards(const services::search::ShardSet& shards);

@@ -8,8 +8,9 @@
 
 namespace kadenza::distributed::search {
 
-/// The page of at most `songs` songs (1 or more) that one index of all their shards would have answered.
-/// Albums and artists come from an answer that searched them completely, or else from the first. Pure.
+/// Merges several nodes' hits into the page of at most `songs` songs (1 or more) that a single index of all
+/// their shards would have returned. Albums and artists come from an answer that searched them completely, or
+/// else from the first. Pure.
 services::search::ShardHits merge_hits(std::span<const services::search::ShardHits> answers,
                                        std::size_t songs);
 

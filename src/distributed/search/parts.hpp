@@ -21,13 +21,13 @@
 
 namespace kadenza::distributed::search {
 
-/// What search across nodes stands on. All of it must outlive the calls under way; the functions are called
-/// on any thread.
+/// The dependencies of distributed search. They must outlive all running calls; the functions are called on
+/// any thread.
 struct SearchParts {
   services::search::ShardIndex& index;
   catalogue::SharedCatalogue& catalogue;
   placement::Directory& directory;
-  peers::Peers& peers;  ///< of whose outcomes `directory` hears
+  peers::Peers& peers;  ///< reports the outcome of each call to `directory`
   const core::Clock& clock;
   core::Timers& timers;
   boost::asio::any_io_executor executor;
@@ -38,7 +38,8 @@ struct SearchParts {
   std::function<bool()> is_enabled = {};       ///< whether the cluster has core::kDistributedSearch
   std::function<std::string(const core::NodeId&)> name_of = {};
 
-  /// Until then the index may have all of this node's rows and still lack songs.
+  /// Whether this node has the cluster's catalogue. Until it does, the index may have all of this node's rows
+  /// and still lack songs.
   bool has_all_rows() const { return catalogue.catch_up().has_rows(); }
 
   bool knows_all_members() const {

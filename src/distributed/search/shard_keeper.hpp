@@ -7,6 +7,7 @@
 #include "distributed/search/parts.hpp"
 #include "distributed/search/shard_map.hpp"
 
+/// Keeps the set of shards in this node's search index in line with placement and the index's size budget.
 namespace kadenza::distributed::search {
 
 /// Tells this node's index which shards to have: those placed on it, and more while they fit its budget. It

@@ -28,7 +28,7 @@ struct ShardNode {
   bool silent = false;
   ShardSet placed = {};                  ///< it is among the first R of their preference lists
   ShardSet fallback = {};                ///< it comes right after those
-  std::optional<ShardSet> indexed = {};  ///< as it said lately
+  std::optional<ShardSet> indexed = {};  ///< as it recently reported
   ShardSet asked = {};                   ///< not to be requested from it again in this pass
 };
 
@@ -70,8 +70,8 @@ struct ShardRequest {
   std::size_t node = 0;
   ShardSet shards;
 };
-/// Few nodes that cover `wanted`, by greedy set cover: first those that should have the shards, then those
-/// that may, silent ones last. Leaves out shards for which nobody is left to ask. Pure.
+/// Chooses a small set of nodes that covers `wanted`, by greedy set cover: first those that should have the
+/// shards, then those that may, silent ones last. Leaves out shards for which nobody is left to ask. Pure.
 std::vector<ShardRequest> cover_shards(std::span<const ShardNode> nodes, ShardSet wanted);
 
 }  // namespace kadenza::distributed::search

@@ -8,11 +8,12 @@
 
 namespace kadenza::middleware {
 
-/// Counts the playing time of an MP3 or ADTS stream from its frame headers. Other bytes are skipped. Pure.
+/// Counts the playing time of an MP3 or ADTS stream from its frame headers. Other bytes are skipped.
+/// ResumableBody uses it to resume a transcode at a time offset. Not thread-safe.
 class FrameClock {
  public:
   void feed(std::span<const std::uint8_t> bytes);
-  /// Of the complete frames.
+  /// The duration of the complete frames fed so far.
   double seconds() const { return seconds_; }
   /// How many bytes the last frame still lacks.
   std::size_t missing() const { return missing_; }

@@ -22,7 +22,8 @@ class ResumableBody {
   /// `request` must have no body if it is a GET.
   ResumableBody(Failover& nodes, Request request, Response first);
 
-  /// 0 at the end. kCorrupted if the other nodes send different bytes; otherwise the last node's error.
+  /// Returns the number of bytes read, or 0 at the end. Fails with kCorrupted if the other nodes send
+  /// different bytes; otherwise the last node's error.
   core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> into);
   std::uint64_t position() const { return position_; }
   /// The node that sent the last bytes.

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+/// Formats the proxy's own errors as Subsonic responses, so that Subsonic apps can display them.
 namespace kadenza::middleware {
 
 struct ErrorBody {

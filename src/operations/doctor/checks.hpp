@@ -18,6 +18,8 @@
 #include "core/network.hpp"
 #include "distributed/cluster/warnings.hpp"
 
+/// The checks of `kadenza doctor`. Doctor gathers the facts, and diagnose() turns them into findings without
+/// any I/O.
 namespace kadenza::operations {
 
 struct DiskFacts {

@@ -22,11 +22,11 @@ class Certifier {
   Certifier(DomainStore& store, DomainWebClient& web, core::Network& network)
       : store_(store), web_(web), network_(network) {}
 
-  /// Records the attempt in this node's ledger, but does not store the certificate. kTooManyRequests during a
-  /// hold.
+  /// Orders a certificate. Records the attempt in this node's ledger, but does not store the certificate.
+  /// kTooManyRequests while domain::order_hold() forbids an order.
   core::Task<core::Result<domain::Certificate>> order(domain::Config config, domain::Initiator initiator,
                                                       Progress progress);
-  /// Does what is due. Call it every few seconds.
+  /// Runs the renewals and revocations that are due. Call it every few seconds.
   core::Task<void> maintain();
 
  private:

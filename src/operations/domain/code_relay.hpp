@@ -13,10 +13,12 @@
 
 namespace kadenza::operations {
 
-/// Both ends of Domain.Redeem. A code names its issuer by a prefix, so a wrong one costs one call at most.
+/// Forwards sign-in and invitation codes to the member that issued them, since the domain may lead a client
+/// to any node. It is both client and server of the Domain.Redeem RPC. A code names its issuer by a prefix,
+/// so a wrong one costs one call at most.
 class MemberCodeRelay final : public views::CodeRelay {
  public:
-  /// Adds its RPC, so before the cluster starts.
+  /// Registers its RPC, so construct it before the cluster starts. Both arguments must outlive it.
   MemberCodeRelay(ClusterAccess& cluster, const core::Clock& clock);
 
   static std::string prefix_of(const core::NodeId& issuer);

@@ -7,6 +7,7 @@
 #include "operations/doctor/checks.hpp"
 #include "operations/domain/publisher.hpp"
 
+/// Turns the state of the domain's certificate and DNS records into findings for `kadenza doctor`.
 namespace kadenza::operations {
 
 struct DomainFacts {

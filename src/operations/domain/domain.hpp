@@ -36,7 +36,7 @@ class Domain final : public views::DomainSource {
     const core::Clock& clock;
   };
 
-  /// Adds its RPC and its commands, so before the cluster and the control socket start.
+  /// Registers its RPC and its commands, so construct it before the cluster and the control socket start.
   explicit Domain(const Parts& parts);
   Domain(const Domain&) = delete;
   Domain& operator=(const Domain&) = delete;
@@ -50,7 +50,7 @@ class Domain final : public views::DomainSource {
 
   /// This node's names under the domain, for the failover list.
   std::vector<std::string> node_urls() const;
-  /// For links that answer no request: link_url(), or else an address for this home. May be empty.
+  /// The base URL for links made outside an HTTP request: link_url(), or else a LAN address. May be empty.
   std::string best_url() const;
   core::Task<std::vector<Finding>> findings();
 

@@ -40,16 +40,16 @@ class ExposureSource {
  public:
   virtual ~ExposureSource() = default;
 
-  /// The first one for IPv4, if there is one.
+  /// The first IPv4 listener, if there is one.
   virtual const std::optional<HttpsListener>& listener() const = 0;
-  /// Port mapping is on, and the search for a router has not ended.
+  /// Whether port mapping is on and the search for a router has not ended.
   virtual bool is_searching() const = 0;
   /// The IPv4 address with its last test, which is repeated if it is old or the address has changed.
   virtual core::Task<Exposure> test() = 0;
   /// The same for IPv6, where no router translates the port. No address unless this node listens on the
   /// domain's port.
   virtual core::Task<Exposure> test_ipv6() = 0;
-  /// The router's own outside address is private, as behind carrier-grade NAT.
+  /// Whether the router's own external address is private, as behind carrier-grade NAT.
   virtual bool is_behind_second_nat() const = 0;
   /// This node's address in its home network; empty if it has none.
   virtual std::string lan_address() const = 0;
@@ -62,11 +62,11 @@ class PortExposer final : public ExposureSource {
   PortExposer(ClusterAccess& cluster, DomainStore& store, DomainWebClient& web)
       : cluster_(cluster), store_(store), web_(web) {}
 
-  /// Before anything else.
+  /// Call it before any other method.
   void set_listeners(std::vector<HttpsListener> listeners);
   /// Runs until it is cancelled.
   core::Task<void> keep_mapped();
-  /// Removes the mapping. Not while keep_mapped() runs.
+  /// Removes the mapping. Do not call it while keep_mapped() runs.
   core::Task<void> unmap();
 
   const std::optional<HttpsListener>& listener() const override { return listener_; }

@@ -19,7 +19,7 @@ class Lego {
  public:
   using OnChallenge = std::function<core::Task<domain::Outcome<>>(std::string value)>;
 
-  /// The program in PATH. kUnavailable says how to install it.
+  /// Finds lego in PATH. kUnavailable says how to install it.
   static core::Result<std::filesystem::path> find();
 
   Lego(const DomainStore& store, std::optional<std::filesystem::path> roots);
@@ -32,7 +32,8 @@ class Lego {
   /// Registers a new account, orders a certificate with it and deactivates its authorizations. Gives up after
   /// 18 minutes.
   core::Task<domain::Outcome<domain::Certificate>> order(domain::Config config, OnChallenge on_challenge);
-  /// With the reason keyCompromise. Also succeeds for a certificate that is revoked already.
+  /// Revokes the certificate with the reason keyCompromise. Also succeeds for a certificate that is revoked
+  /// already.
   core::Task<domain::Outcome<>> revoke(domain::Certificate certificate);
 
  private:

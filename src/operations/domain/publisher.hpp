@@ -20,7 +20,9 @@
 
 namespace kadenza::operations {
 
-/// Keeps the DNS records true by the rules of distributed/domain/publishing.hpp. On the domain's strand.
+/// Keeps the DNS records up to date by the rules of distributed/domain/publishing.hpp. Each round probes the
+/// published addresses and makes the changes needed; provider errors appear in status(). Call it on the
+/// domain's strand.
 class Publisher {
  public:
   /// What the last round found.

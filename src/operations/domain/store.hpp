@@ -19,7 +19,8 @@ namespace kadenza::operations {
 
 namespace domain = distributed::domain;
 
-/// The domain's entries in the cluster document, and what else its parts share. On the domain's strand.
+/// Reads and writes the domain's entries in the cluster document, and holds the dependencies that the
+/// components of Domain share. Call it on the domain's strand.
 class DomainStore {
  public:
   /// Sends the changed document to the neighbours.
@@ -35,10 +36,11 @@ class DomainStore {
         clock(time),
         spread_(std::move(spread)) {}
 
-  /// Has no domain once this node has been removed. While an entry cannot be unsealed, the last configuration
-  /// and certificates stay.
+  /// Returns the current state, which has no domain once this node has been removed. While an entry cannot be
+  /// unsealed, the last configuration and certificates stay.
   std::shared_ptr<const domain::State> state();
-  /// Durable here, and sent to the neighbours. Errors as for ClusterDocument::write().
+  /// Writes the change durably on this node and sends it to the neighbours. Errors as for
+  /// ClusterDocument::write().
   core::Task<core::Result<void>> write(domain::Write change);
   core::Task<core::Result<void>> change_ledger(std::function<void(domain::Ledger&)> change);
   core::Task<void> sleep_for(core::Duration time) { return timers.sleep_until(clock.now() + time); }

@@ -17,14 +17,16 @@ class context;
 
 namespace kadenza::operations {
 
-/// HTTPS to the DNS provider, the certificate authority and published nodes. On the domain's strand.
+/// Makes the HTTPS connections to the DNS provider, the certificate authority and published nodes. Call it on
+/// the domain's strand. The store must outlive it.
 class DomainWebClient {
  public:
   explicit DomainWebClient(DomainStore& store) : store_(store) {}
 
-  /// It sends nothing during a Retry-After, and records a new one for all nodes.
+  /// Returns a client for the DNS provider that sends nothing during a Retry-After, and records a new one for
+  /// all nodes.
   std::unique_ptr<domain::DnsProvider> provider(const domain::Config& config);
-  /// As domain::parse_directory().
+  /// Fetches the ACME directory and returns the result of domain::parse_directory().
   core::Task<domain::Outcome<std::string>> fetch_terms(domain::Config config);
   /// Whether a server at `endpoint` completes a TLS handshake with a certificate for the domain.
   core::Task<bool> probe(distributed::kademlia::Endpoint endpoint);

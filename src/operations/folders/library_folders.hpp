@@ -21,15 +21,15 @@
 
 namespace kadenza::operations {
 
-/// The folder service as JSON, for the control socket and for HTTP. Thread-safe. Lives until stop() has
-/// answered and both have stopped calling it.
+/// Owns the folder service and exposes it as JSON to the control socket and the HTTP server. Thread-safe. It
+/// must live until stop() has completed and both servers have stopped calling it.
 class LibraryFolders final : public views::FolderSource {
  public:
   explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service)
       : service_(std::move(service)),
         background_(service_->context().strand, core::Background::OnException::kLog) {}
 
-  /// Before the control server starts.
+  /// Registers the folder commands. Call it before the control server starts.
   void add_commands(distributed::control::ControlServer& control);
   core::Task<void> start();
   core::Task<void> stop();
@@ -76,10 +76,10 @@ class LibraryFolders final : public views::FolderSource {
   boost::json::object listed_json(const services::file_lists::ListedFolder& folder) const;
 
   const std::unique_ptr<services::folders::FolderService> service_;
-  /// Of the `folder.files` whose pages are being read.
+  /// The cached result of the `folder.files` request that a client is paging through.
   std::string listed_id_;
   std::vector<services::folders::FolderCoverage::File> listed_files_;
-  /// Likewise of `folder.backup`.
+  /// The same cache for `folder.backup`.
   struct Restoring {
     std::string id;
     services::folders::BackupQuery query;

@@ -23,7 +23,7 @@ class ClusterStatus {
                 distributed::cluster::ClusterExchange& exchange)
       : document_(document), exchange_(exchange) {}
 
-  /// `feature_level` and `warnings`.
+  /// Returns an object with the fields `feature_level` and `warnings`.
   boost::json::object describe() const;
   /// `[{id, name}]` of ClusterExchange::unreached().
   core::Task<boost::json::array> unreached();

@@ -21,7 +21,7 @@
 namespace kadenza::operations {
 
 /// Runs health checks for the command line, the API and the doctor, and keeps the last one for /metrics.
-/// Thread-safe. Lives until stop() has answered; what the parts refer to outlives it.
+/// Thread-safe. It must live until stop() has completed; what the parts refer to outlives it.
 class HealthMonitor final : public views::HealthSource {
  public:
   struct Parts {

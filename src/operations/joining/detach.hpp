@@ -16,7 +16,8 @@ namespace kadenza::operations {
 
 core::Result<void> request_detach(const std::filesystem::path& data);
 
-/// Before the identity and the cluster document are read. Can be repeated after an error.
+/// Detaches the node if the marker exists. Call it before the identity and the cluster document are read. Can
+/// be repeated after an error.
 core::Result<void> detach_if_requested(const std::filesystem::path& data, core::WallTime now);
 
 }  // namespace kadenza::operations

@@ -15,8 +15,9 @@ namespace kadenza::operations {
 
 class ClusterAccess;
 
-/// Does the work that the markers of pending.hpp name, if any. `cluster` is open and serves nothing yet. Each
-/// step can be repeated, and after an error the node must not start. Blocks its thread on small files.
+/// Completes a pending join at startup, if the data folder has a marker file of pending.hpp. `cluster` is
+/// open and serves nothing yet. Each step can be repeated, and after an error the node must not start. Blocks
+/// its thread on small files.
 core::Task<core::Result<void>> finish_join(std::filesystem::path data,
                                            services::library::LocalLibrary& library, ClusterAccess& cluster,
                                            const core::Clock& clock);

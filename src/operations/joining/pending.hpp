@@ -11,19 +11,21 @@
 #include "distributed/enrolment/first_start.hpp"
 #include "operations/joining/saved_cluster.hpp"
 
-/// What a join writes down before it changes a data folder.
+/// The marker files that make joining a cluster crash-safe.
 ///
 /// The folder's data must fit the new cluster document before the node replicates anything. So a join first
 /// writes a marker file, and every start finishes the work that the marker names (finish.hpp). A crash or a
 /// full disk in between only delays it. Blocking; for the main thread.
 namespace kadenza::operations {
 
-/// Empty. The cluster document was replaced by another one of the same cluster.
+/// An empty file, which means that the cluster document was replaced by another one of the same cluster.
 inline constexpr std::string_view kRejoinMarker = "rejoin-pending";
-/// Empty. The node had also removed the others, so each side has changed the library as if it were its own.
+/// An empty file, which means that the node had also removed the others, so each side has changed the library
+/// as if it were its own.
 inline constexpr std::string_view kReunionMarker = "reunion-pending";
 
-/// A library on its way into another cluster. It has the accounts, whose own files the join moves away.
+/// The saved plan for moving a library into another cluster. It includes the accounts, whose own files the
+/// join moves away.
 struct PendingJoin {
   static constexpr std::string_view kFile = "join-pending";
 
@@ -33,11 +35,13 @@ struct PendingJoin {
   bool was_standalone = false;
   bool needs_member = true;  ///< false after `cluster recover`, when all others may be dead
 
-  /// From the folder's own accounts: those of `before`, or else of its time as a standalone node.
+  /// Plans the join from the folder's own accounts: those of `before`, or else of its time as a standalone
+  /// node.
   static core::Result<PendingJoin> plan(const std::filesystem::path& data, const SavedDocument& before,
                                         const distributed::cluster::ClusterState& cluster,
                                         core::WallTime now);
-  /// None without the file. For the empty one of earlier releases, plans a join of `cluster`.
+  /// Returns none if the file is missing. For the empty file that earlier releases wrote, it plans a join of
+  /// `cluster`.
   static core::Result<std::optional<PendingJoin>> load(const std::filesystem::path& data,
                                                        const distributed::cluster::ClusterState& cluster,
                                                        core::WallTime now);
@@ -47,8 +51,8 @@ struct PendingJoin {
 /// Whether the folder has accounts of its own that do not belong to `cluster`.
 bool began_apart(const std::filesystem::path& data, const SavedDocument& before, const core::Digest& cluster);
 
-/// When `cluster` has accepted a node with a library: saves its PendingJoin if it began apart. kConflict if
-/// the cluster cannot take the library, and then nothing has changed.
+/// When `cluster` has accepted a node with a library: saves its PendingJoin if began_apart() holds. kConflict
+/// if the cluster cannot take the library, and then nothing has changed.
 core::Result<void> begin_join(const std::filesystem::path& data, const SavedDocument& before,
                               const distributed::cluster::ClusterState& cluster, bool needs_holds,
                               core::WallTime now);

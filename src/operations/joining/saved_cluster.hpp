@@ -11,7 +11,8 @@
 #include "distributed/enrolment/standing.hpp"
 #include "distributed/kademlia/contact.hpp"
 
-/// What a data folder says about its cluster before the node runs. Blocking; for the main thread.
+/// Reads and checks the cluster state saved in a data folder, before the node starts. The functions may block
+/// and are for the main thread.
 namespace kadenza::operations {
 
 using SavedDocument = std::optional<distributed::cluster::ClusterState>;
@@ -24,7 +25,7 @@ core::Result<SavedDocument> read_saved_document(const std::filesystem::path& dat
 void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std::optional<std::string>& token,
                   const SavedDocument& document);
 
-/// kConflict, with the way to go, unless the node is alone in its cluster.
+/// kConflict, with instructions for the operator, unless the node is alone in its cluster.
 core::Result<void> check_may_leave(const SavedDocument& document, const core::NodeId& self);
 
 /// For an authority that the node has known: whether its issuer has been removed since.

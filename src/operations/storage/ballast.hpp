@@ -14,7 +14,7 @@ class Ballast {
   /// Before a start opens the database: if the disk is full, deletes the ballast and the caches. Blocking.
   static void make_room(const std::filesystem::path& data);
 
-  /// Keeps the file on a thread of its own.
+  /// Starts a thread that maintains the file until this object is destroyed.
   explicit Ballast(std::filesystem::path data);
 
  private:
