@@ -11,8 +11,9 @@
 
 #include "core/song.hpp"
 
-/// What changes about a song after it was stored: a last-writer-wins map over its immutable record
-/// (docs/reference/formats/library.md). Pure functions.
+/// Amendments record changes to a stored song, such as corrected tags or its removal. They form a
+/// last-writer-wins map over the song's immutable record, so replicas can merge them in any order
+/// (docs/reference/formats/library.md). All functions are pure.
 namespace kadenza::core {
 
 /// Where a recording lies on its album; 0 = not given.
@@ -35,13 +36,13 @@ struct Origin {
 
   static Origin of(const Song& record);
   bool known() const { return *this != Origin(); }
-  /// Other audio, and another release or length. A replacement may change the length.
+  /// True if the audio differs and so does the release or length. A replacement may change the length.
   bool differs_from(const Origin& other) const;
 
   friend auto operator<=>(const Origin&, const Origin&) = default;
 };
 
-/// Two files of one track differ by less, whatever their formats.
+/// The durations of two files of one track differ by less than this, whatever their formats.
 inline constexpr std::chrono::seconds kDurationTolerance{3};
 
 struct Amendment {
@@ -69,8 +70,9 @@ inline constexpr std::string_view kMissingField = "missing";  ///< the audio tha
 inline constexpr std::string_view kPreviousAudioField =
     "previous_audio";  ///< "DIGEST SIZE [STAMP]" before a replacement
 
-/// The value of kRemovedField. One that names a file applies to no other, nor to a later version of the
-/// record. One from below feature level 8 has only a date, and hides any audio of its recording.
+/// The value of kRemovedField. A removal that names a file applies neither to other files nor to later
+/// versions of the record. A removal written below feature level 8 has only a date, and hides any audio of
+/// its recording.
 struct Removal {
   WallTime date{};
   std::optional<Digest> file = {};
@@ -121,13 +123,14 @@ SongId alias_of(const Tags& tags);
 /// Whether two records with one id are different tracks of an album, rather than two files of one song.
 bool are_distinct_tracks(const Song& a, const Song& b);
 
-/// The same, or tracks of different releases or lengths: neither may take the other's place.
+/// Like are_distinct_tracks(), but also true for different releases or lengths. Distinct recordings must not
+/// replace each other.
 bool are_distinct_recordings(const Song& a, const Song& b);
 
 /// Names the period for which a hidden row's bytes are retained: one removal of a song, one release of a
 /// hold, or one version of a cover or lyrics. Empty if they are kept without a time limit.
 std::string retention_of(const Song& song);
-/// Whether that period has ended, so that the replicas may free the bytes.
+/// Whether the period named by retention_of() has ended, so that the replicas may free the bytes.
 bool is_expired(const Song& song);
 
 }  // namespace kadenza::core

@@ -16,7 +16,7 @@ inline constexpr std::string_view kAddedField = "added";  ///< the date in ms; i
 WallTime date_added(const Song& song);
 /// Whether `date` is plausible and earlier than the song's.
 bool is_earlier_date_added(const Song& song, WallTime date);
-/// The song itself unless is_earlier_date_added().
+/// Returns the song with `date` as its date added, or unchanged if is_earlier_date_added() is false.
 Song with_date_added(const Song& song, WallTime date);
 /// Whether two rows are equal but for their dates added.
 bool differ_only_in_date_added(const Song& a, const Song& b);

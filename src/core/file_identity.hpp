@@ -12,7 +12,8 @@
 #include "core/song.hpp"
 #include "core/tag_fields.hpp"
 
-/// What ties a file to the song that it became (docs/reference/song-id.md). Pure.
+/// Types and pure functions that match a file to the song it was stored as, so that a later upload recognises
+/// the file after a move or retag (docs/reference/song-id.md).
 namespace kadenza::core {
 
 /// The tags, cover and lyrics of a file as they were read: a short hash of each field that had a value. That
@@ -56,12 +57,13 @@ struct PreviousFile {
   friend bool operator==(const PreviousFile&, const PreviousFile&) = default;
 };
 
-/// When an upload with the names of a stored song is that song.
+/// Decides whether an upload with the names of a stored song counts as that song. It does, subject to the
+/// condition given for each value.
 enum class Matching : std::uint8_t {
   kNames,      ///< unless it has other audio and another track number or MusicBrainz release
   kCopy,       ///< unless is_other_recording(); for a file beside its namesake in another format
-  kRecording,  ///< and other audio only with evidence that it is another encoding of the song
-  kExact,      ///< and even the same audio only at the same place of the same edition
+  kRecording,  ///< as kCopy, and different audio needs evidence that it is another encoding
+  kExact,      ///< as kRecording, and even equal audio needs the same position and edition
 };
 
 /// Tags can shift the length that is read from a file without a header by this much.
@@ -69,11 +71,13 @@ inline constexpr std::chrono::milliseconds kSameAudioTolerance{100};
 
 bool is_lossless(const AudioProperties& properties);
 
-/// For two files with equal names and different audio. A duration of zero is unknown.
+/// Whether two files with equal names and different audio are different recordings. A duration of zero means
+/// unknown.
 bool is_other_recording(const Tags& a, std::chrono::milliseconds a_duration, const Tags& b,
                         std::chrono::milliseconds b_duration);
 
-/// "track 3", "disc 2, track 3" or "disc 2" at first, and then with a number too.
+/// Returns a qualifier that distinguishes songs with equal names: "track 3", "disc 2, track 3" or "disc 2".
+/// If the tags already have a qualifier, appends ", 2" to it.
 std::string next_title_qualifier(const Tags& tags);
 
 }  // namespace kadenza::core

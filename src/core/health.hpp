@@ -12,6 +12,8 @@
 
 #include "core/ids.hpp"
 
+/// The results of a health check: the state of each node's disk, and the number of readable copies of the
+/// songs. These are plain values that describe the time of the check.
 namespace kadenza::core {
 
 /// The state of the disk that holds a node's audio (docs/operations/disks.md). The values are those of
@@ -77,10 +79,10 @@ struct NodeHealth {
   std::optional<DiskStatus> disk;  ///< only if it is online
   bool counted = false;            ///< it listed its songs; otherwise `songs` is zero
   std::uint64_t songs = 0;
-  /// Songs, listed or in the trash, that it has or may have and that no other node can read.
+  /// Songs, listed or in the trash, that this node has or may have and that no other node can read.
   SongSet only_here;
   std::uint64_t files_only_here = 0;  ///< the same for held files, without the files of those songs
-  /// Those of both that it cannot read either, without the trash.
+  /// How many of `only_here` and `files_only_here` this node cannot read either, excluding the trash.
   std::uint64_t unreadable_only_here = 0;
 };
 
@@ -103,7 +105,7 @@ struct LibraryHealth {
   }
   std::uint64_t under_replicated() const { return with_fewer_copies(replicas); }
 
-  /// Empty if it is no member.
+  /// Returns a default value if the node is not a member.
   NodeHealth of(const NodeId& id) const {
     const auto node = std::ranges::find(nodes, id, &NodeHealth::id);
     return node == nodes.end() ? NodeHealth() : *node;

@@ -22,8 +22,8 @@ inline constexpr std::string_view kReleasedField = "released";  ///< from releas
 inline constexpr std::string_view kFiledAsField = "filed_as";   ///< the song that a conflict's loser became
 
 struct Hold {
-  /// The song in whose partition it lies, so that the bytes are stored once. For a file without a song, the
-  /// file's hash.
+  /// The hold is placed in this song's partition, so that the bytes are stored once. For a file without a
+  /// song, this is the file's hash.
   SongId song;
   std::string folder = {};  ///< the id of the library folder that holds the file; empty if the song does
 
@@ -37,10 +37,10 @@ SongRecord song_hold(SongRecord record);
 /// The first version of a folder's hold, without date and source.
 Song folder_hold(const Hold& hold, const Digest& file, std::uint64_t size);
 
-/// The hold that keeps the file of `displaced` when `winner`, with other audio, takes its id on a node.
-/// `stored`: the node has either file in its own store, rather than only in a library folder. `rows` are
-/// those with the displaced file. It is the song's hold, unless a library folder has a new version of the
-/// file: then the folder's hold keeps the old one. None only without `stored`.
+/// Returns the hold that keeps the file of `displaced` when `winner`, which has different audio, takes over
+/// its id on a node. This is the song's hold, or the folder's hold if a library folder has a new version of
+/// the file. `rows` are the rows that name the displaced file. `stored` says that the node has either file in
+/// its own store rather than only in a library folder; a hold is then always returned.
 std::optional<SongRecord> hold_for_displaced(SongRecord displaced, const Song& winner, bool stored,
                                              std::span<const Song> rows);
 

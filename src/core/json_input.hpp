@@ -22,7 +22,7 @@ namespace kadenza::core {
 std::optional<WallTime> parse_rfc3339(std::string_view text);
 
 /// Reads typed values out of JSON and remembers the first that is wrong, so that a handler checks once. A
-/// wrong, missing or null value reads as none or empty. `name` is for the error message. One owner.
+/// wrong, missing or null value reads as none or empty. `name` is for the error message. Not thread-safe.
 class JsonInput {
  public:
   using Value = const boost::json::value*;
@@ -41,14 +41,14 @@ class JsonInput {
   std::vector<const boost::json::object*> objects(const boost::json::object& object, std::string_view name);
   std::vector<std::string> texts(const boost::json::object& object, std::string_view name);
 
-  /// Required.
+  /// Reads an id. A missing id is an error.
   template <class IdType>
   IdType id(const boost::json::object& object, std::string_view name) {
     return {digest(member(object, name), name).bytes};
   }
   std::vector<SongId> song_ids(const boost::json::object& object, std::string_view name);
 
-  /// "`name` must be `expected`."
+  /// Records the error "`name` must be `expected`.", unless there is an earlier error.
   void reject(std::string_view name, std::string_view expected);
   const Result<void>& result() const { return result_; }
 

@@ -39,7 +39,7 @@ class Message : public std::string {
   bool is(MessageId expected) const noexcept { return id() == expected.text; }
   std::span<const Message> arguments() const noexcept;
 
-  /// The id would no longer describe the text. Make the message an argument of another one.
+  /// Deleted because the id would no longer describe the text. Nest the message in another one instead.
   void operator+=(std::string_view) = delete;
 
  private:
@@ -52,7 +52,7 @@ std::optional<std::string> fill_in(std::string_view pattern, std::span<const Mes
 
 Message message_from(std::string_view id, std::string_view pattern, std::vector<Message> arguments);
 
-/// A literal with `Count` times {}; any other does not compile.
+/// A string literal with exactly `Count` {} placeholders, which is checked at compile time.
 template <std::size_t Count>
 struct MessagePattern {
   consteval MessagePattern(const char* literal) : text(literal) {  // NOLINT(google-explicit-constructor)
@@ -85,7 +85,7 @@ Message message(MessageId id, MessagePattern<sizeof...(Args)> pattern, const Arg
   return message(id.text, pattern, arguments...);
 }
 
-/// The form for RPC headers and the media process (docs/reference/wire.md).
+/// Serializes a message for RPC headers and the media process (docs/reference/wire.md).
 std::string pack(const Message& message);
 /// None if it is malformed or over the limits.
 std::optional<Message> unpack_message(std::string_view packed);

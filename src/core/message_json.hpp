@@ -29,7 +29,8 @@ inline boost::json::object with_message(boost::json::object object, const Messag
   return object;
 }
 
-/// Of a string, or an object with those members. What is missing or over the limits is left out.
+/// Reads a message from a string or an object written by with_message(). Omits parts that are missing or over
+/// the limits.
 inline Message message_in(const boost::json::value& value, int depth = 1) {
   if (const auto* text = value.if_string()) return std::string(*text);
   const auto* object = value.if_object();

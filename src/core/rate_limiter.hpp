@@ -18,12 +18,12 @@ class KeyedRateLimiter {
   KeyedRateLimiter(std::uint32_t burst, Duration interval)
       : interval_(interval), slack_(interval * (burst - 1)) {}
 
-  /// Until the key has a token; zero or less if it has one.
+  /// Returns the time until the key has a token; zero or less if it has one.
   Duration wait(const std::string& key, Instant now) {
     return full_at_.get(key).value_or(now) - slack_ - now;
   }
 
-  /// False, and no change, if the key has no token.
+  /// Takes a token. Returns false and changes nothing if the key has none.
   bool take(const std::string& key, Instant now) {
     const Instant full = std::max(full_at_.get(key).value_or(now), now);
     if (full - now > slack_) return false;

@@ -34,7 +34,7 @@ struct Release {
   WallTime date{};      ///< zero if unknown
   std::string by = {};  ///< as Song::owner; empty if unknown
 
-  // Of a folder's file.
+  // The remaining members apply only to a file from a library folder.
   std::string host = {};                   ///< the name of the node that released it
   std::optional<NodeId> folder_node = {};  ///< the node that reads the folder
   /// The hold of the newer version. This file does not expire before that one is backed up.

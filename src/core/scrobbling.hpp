@@ -73,7 +73,7 @@ struct ScrobbleApproval {
   std::string token;
 };
 
-/// Of one service, on this node. Counters start at 0 with the process.
+/// The metrics of one service on this node. Counters start at 0 with the process.
 struct ScrobbleCounts {
   std::size_t waiting = 0;
   std::uint64_t sent = 0, refused = 0, dropped = 0;  ///< plays

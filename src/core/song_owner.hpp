@@ -6,10 +6,12 @@
 
 #include "core/song.hpp"
 
+/// Changes the owner of a stored song through an amendment (core/amendments.hpp), since the song's record is
+/// immutable.
 namespace kadenza::core {
 
-/// An account key that replaces the record's. It applies to the record that it was made for and to its
-/// replacements, never to another library's record with the same id.
+/// The field whose value, an account key, overrides the record's owner. The amendment applies to the record
+/// it was made for and to its replacements, never to another library's record with the same id.
 inline constexpr std::string_view kOwnerField = "owner";
 
 /// The row with another owner. Not a user's amendment, so it gets no sidecar. Pure.

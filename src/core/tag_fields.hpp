@@ -27,7 +27,7 @@ struct TagField {
   using Member = std::variant<std::string Tags::*, std::vector<std::string> Tags::*, std::uint16_t Tags::*,
                               std::optional<double> ReplayGain::*, bool Tags::*>;
   using Traits = unsigned;
-  static constexpr Traits kName = 1U;  ///< language, which may be in a legacy encoding
+  static constexpr Traits kName = 1U;  ///< natural-language text, which may be in a legacy encoding
   static constexpr Traits kSingle =
       2U;  ///< of several values in a file the first counts; else they are joined
   static constexpr Traits kSearched = 4U;    ///< found by search, besides title, artist and album

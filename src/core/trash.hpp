@@ -50,9 +50,9 @@ class Trash {
 
   virtual ~Trash() = default;
 
-  /// Fails, with the reason, while this node deletes nothing. Never blocks.
+  /// Fails with the reason while expiry is suspended on this node. Never blocks.
   virtual Result<void> check_expiry() const = 0;
-  /// The entries in this node's catalogue, those that it learnt of last first.
+  /// Lists the entries in this node's catalogue, most recently received first.
   virtual Task<Result<Page<TrashEntry>>> list(Principal by, PageRequest page, Deadline deadline) = 0;
   /// Lists a removed song again, and makes other audio an alternate of its song. A song that has expired
   /// returns with this audio. Returns the song. kNotFound; kUnavailable if no replica confirms its copy;
@@ -63,7 +63,7 @@ class Trash {
 
   /// kNotFound unless the song is listed.
   virtual Task<Result<std::vector<Alternate>>> alternates(SongId song, Deadline deadline) = 0;
-  /// Makes the alternate the song's audio, and that an alternate. Copies the file, as a revert does.
+  /// Swaps the alternate with the song's current audio. Copies the file, as a revert does.
   virtual Task<Result<Song>> choose_alternate(SongId song, Digest file, Principal by, Deadline deadline) = 0;
   /// Moves the alternate to the trash. `by.receipt` says if the write quorum has not confirmed that.
   virtual Task<Result<void>> remove_alternate(SongId song, Digest file, Principal by, Deadline deadline) = 0;

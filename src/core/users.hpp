@@ -96,7 +96,7 @@ class Users {
   virtual Result<std::vector<SessionInfo>> sessions(std::string_view user, std::string_view token) const = 0;
   virtual Task<Result<void>> end_sessions(std::string user, std::vector<std::string> ids,
                                           Receipt receipt = {}) = 0;
-  /// All but the one with `token`, including those that this node has not heard of.
+  /// Ends every session except the one with `token`, including sessions unknown to this node.
   virtual Task<Result<void>> end_other_sessions(std::string user, std::string token,
                                                 Receipt receipt = {}) = 0;
 
@@ -111,7 +111,7 @@ class Users {
   /// kTooManyRequests: repeated failures from `source`. The first two say where to create an app password.
   virtual Task<Result<Principal>> authenticate_app(AppCredentials credentials, std::string source) = 0;
 
-  /// Those that can still be used.
+  /// Lists the invitations that can still be used.
   virtual std::vector<Invitation> invitations() const = 0;
   virtual Task<Result<Invitation>> invite(Role role, std::string label, std::string created_by,
                                           std::chrono::seconds lifetime) = 0;

@@ -98,7 +98,7 @@ class Playlists {
 
   /// The caller's own and everyone's shared playlists, by name.
   virtual Task<Result<std::vector<PlaylistInfo>>> playlists(Principal who, Deadline deadline) = 0;
-  /// The same for display: it spends a moment on bringing the totals of smart playlists up to date.
+  /// Like playlists(), but first spends a short time on updating the totals of smart playlists.
   virtual Task<Result<std::vector<PlaylistInfo>>> counted_playlists(Principal who, Deadline deadline) = 0;
   virtual Task<Result<Playlist>> playlist(Principal who, PlaylistId id, Deadline deadline) = 0;
   /// `content.name` is required.
@@ -110,9 +110,9 @@ class Playlists {
   /// Newest first. The owner sees all, others their own.
   virtual Task<Result<std::vector<PlaylistRemoval>>> playlist_removals(Principal who, PlaylistId id,
                                                                        Deadline deadline) = 0;
-  /// The caller's, newest first; `changed` is the time of the deletion.
+  /// Lists the caller's deleted playlists, newest first; `changed` is the time of the deletion.
   virtual Task<Result<std::vector<PlaylistInfo>>> deleted_playlists(Principal who, Deadline deadline) = 0;
-  /// For whoever may remove it. It comes back under a new id.
+  /// Restores a deleted playlist under a new id. Needs the same permission as remove_playlist().
   virtual Task<Result<Playlist>> restore_playlist(Principal who, PlaylistId id, Deadline deadline) = 0;
   /// What a smart playlist of the caller with these rules would hold, with its first `limit` entries.
   virtual Task<Result<Playlist>> preview_playlist(Principal who, std::string rules, std::size_t limit,

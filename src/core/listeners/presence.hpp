@@ -31,7 +31,8 @@ class Presence {
 
   virtual Task<Result<void>> report_playing(Principal who, NowPlaying playing, Deadline deadline) = 0;
   virtual Task<Result<void>> report_stopped(Principal who, std::string client, Deadline deadline) = 0;
-  /// Of all users, newest first. An entry expires shortly after its song would have ended.
+  /// Lists what all users are playing, newest first. An entry expires shortly after its song would have
+  /// ended.
   virtual Task<Result<std::vector<NowPlaying>>> now_playing(Deadline deadline) = 0;
   /// Whether now_playing() lists the caller, which is the default.
   virtual Task<Result<bool>> shows_playing(Principal who, Deadline deadline) = 0;

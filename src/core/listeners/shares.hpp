@@ -59,7 +59,7 @@ class Shares {
  public:
   virtual ~Shares() = default;
 
-  /// The caller's, newest first, expired ones included.
+  /// Lists the caller's shares, newest first, including expired ones.
   virtual Task<Result<std::vector<Share>>> shares(Principal who, Deadline deadline) = 0;
   virtual Task<Result<Share>> create_share(Principal who, std::vector<ItemRef> items, ShareEdit settings,
                                            Deadline deadline) = 0;
@@ -68,8 +68,8 @@ class Shares {
   virtual Task<Result<void>> remove_share(Principal who, std::string id, Deadline deadline) = 0;
   /// What one of the caller's shares contains now. Reads each playlist in it.
   virtual Task<Result<OpenedShare>> share_content(Principal who, Share share, Deadline deadline) = 0;
-  /// For anyone who has the link; up to a second behind. kNotFound if it is unknown, expired or removed, or
-  /// its owner's account is. `visit` counts a visit.
+  /// Opens a share without a login. The result may be up to a second stale. kNotFound if the link is unknown,
+  /// expired or removed, or its owner's account is gone. `visit` counts a visit.
   virtual Task<Result<std::shared_ptr<const OpenedShare>>> open_share(std::string token, bool visit,
                                                                       Deadline deadline) = 0;
   virtual Task<Result<SharePolicy>> share_policy(Deadline deadline) = 0;

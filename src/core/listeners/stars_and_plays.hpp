@@ -110,7 +110,8 @@ class StarsAndPlays {
   /// For decorating lists: cached, and up to a second behind changes made through other nodes. Never null;
   /// empty if nothing can be read.
   virtual Task<std::shared_ptr<const Annotations>> annotations(Principal who, Deadline deadline) = 0;
-  /// The same without the delay. kUnavailable instead of a state that may be incomplete if `complete`.
+  /// Like annotations(), but up to date. If `complete` is set, fails with kUnavailable rather than return a
+  /// state that may be incomplete.
   virtual Task<Result<std::shared_ptr<const Annotations>>> current_annotations(Principal who, bool complete,
                                                                                Deadline deadline) = 0;
   virtual Task<Result<void>> mark(Principal who, std::vector<Mark> marks, Deadline deadline) = 0;
