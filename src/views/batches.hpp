@@ -11,8 +11,8 @@
 #include "core/task.hpp"
 #include "views/environment.hpp"
 
-/// Clients write from cached lists, so a batch may name a song that has been removed since. The rest of the
-/// batch still applies.
+/// Removes unknown items from batch writes. Clients write from cached lists, so a batch may name a song that
+/// has since been removed. The rest of the batch should still apply.
 namespace kadenza::views {
 
 /// The songs, albums and artists that a write may skip because they are proven absent. Empty if that would

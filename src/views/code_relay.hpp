@@ -11,9 +11,9 @@
 
 namespace kadenza::views {
 
-/// Only the node that issued an invitation or a sign-in code can redeem it, which keeps it single-use. The
-/// domain's name leads to any node, so the others pass the request on. Thread-safe. The errors are those of
-/// core::Accounts and core::Users, and kUnavailable while that node is offline.
+/// Forwards an invitation or sign-in code to the node that issued it. Only the issuer can redeem a code,
+/// which keeps it single-use, but the cluster's domain may resolve to any node. Thread-safe. The errors are
+/// those of core::Accounts and core::Users, and kUnavailable while the issuer is offline.
 class CodeRelay {
  public:
   virtual ~CodeRelay() = default;

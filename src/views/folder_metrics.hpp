@@ -8,8 +8,8 @@
 
 namespace kadenza::views {
 
-/// This node's library folders in the text format of Prometheus. They are labelled by id, since paths are
-/// private.
+/// Formats the gauges of this node's library folders as Prometheus text. Folders are labelled by id, since
+/// paths are private.
 std::string folder_metrics(std::span<const FolderGauges> folders);
 
 }  // namespace kadenza::views

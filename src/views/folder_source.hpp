@@ -19,7 +19,8 @@ struct FolderGauges {
   std::uint64_t pending_bytes = 0, suspect_files = 0, unreadable = 0;
 };
 
-/// This node's library folders. HTTP can look at them and rescan them, but never add one. Thread-safe.
+/// The HTTP server's interface to this node's library folders. It can report on them and rescan them, but
+/// cannot add one. Thread-safe.
 class FolderSource {
  public:
   virtual ~FolderSource() = default;
@@ -29,7 +30,7 @@ class FolderSource {
   /// Starts a scan of every folder. Requests that arrive during a scan share the next one.
   virtual core::Task<void> start_scan() = 0;
   virtual core::Task<bool> is_scanning() = 0;
-  /// As last counted, without waiting for other nodes. Starts a new count if that one is old.
+  /// Returns the cached gauges without waiting for other nodes, and starts a refresh if they are stale.
   virtual core::Task<std::vector<FolderGauges>> gauges() = 0;
 
   using SongFiles = std::vector<std::pair<std::string, core::SongId>>;

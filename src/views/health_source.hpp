@@ -10,7 +10,7 @@
 
 namespace kadenza::views {
 
-/// The health of the library and of this node's audio disk. Thread-safe.
+/// The HTTP server's interface to health checks of the library and of this node's audio disk. Thread-safe.
 class HealthSource {
  public:
   virtual ~HealthSource() = default;

@@ -7,7 +7,7 @@
 
 namespace kadenza::views {
 
-/// As REST and Subsonic responses name it.
+/// Returns the name under which REST and Subsonic responses report why a result is incomplete.
 constexpr std::string_view partial_reason_name(core::PartialReason reason) {
   return reason == core::PartialReason::kIndexing ? "indexing" : "nodes_unavailable";
 }

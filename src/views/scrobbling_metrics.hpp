@@ -7,7 +7,7 @@
 
 namespace kadenza::views {
 
-/// This node's scrobbling queues in the text format of Prometheus.
+/// Formats the metrics of this node's scrobbling queues as Prometheus text.
 std::string scrobbling_metrics(const core::Scrobbling& scrobbling);
 
 }  // namespace kadenza::views

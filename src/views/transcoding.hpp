@@ -7,17 +7,18 @@
 #include "core/transcoder.hpp"
 #include "views/router.hpp"
 
+/// Serves transcoded audio from core::Transcoder, for both REST and Subsonic.
 namespace kadenza::views {
 
-/// The song in another format. A cached transcode has a length, an ETag and byte ranges; any other is
-/// streamed while it is encoded, and Range is ignored. With `estimate_length` a lossy one gets a length too,
-/// and is padded with zeros to reach it. Slots are shared out by `request.principal`, or by source without
-/// one.
+/// Responds with the song in another format. A cached transcode has a length, an ETag and byte ranges.
+/// Otherwise the audio is streamed while it is encoded, and Range is ignored. With `estimate_length`, a lossy
+/// stream gets a length too and is padded with zeros to reach it. Encoder slots are allocated per
+/// `request.principal`, or per source for anonymous requests.
 core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
                                                        const core::Song& song, core::TranscodeRequest wanted,
                                                        bool estimate_length = false);
 
-/// For the song whose id is `request.argument`, with the parameters format, bitrate and offset_ms.
+/// Transcodes the song whose id is `request.argument`, with the parameters format, bitrate and offset_ms.
 core::Task<Response> get_transcode(Environment& environment, Request& request);
 
 std::vector<Route> transcoding_routes();

@@ -7,9 +7,11 @@
 #include "core/trash.hpp"
 #include "views/router.hpp"
 
+/// The REST API of core::Trash. The trash is for administrators only, while any user may list a song's
+/// alternates.
 namespace kadenza::views {
 
-/// The trash, and the alternates of songs. No route serves their bytes.
+/// The routes of the trash and of alternates. None of them serves file contents.
 std::vector<Route> trash_routes();
 
 /// The body of GET /api/v1/trash, which the control socket returns too. Threading and errors as for

@@ -40,7 +40,7 @@ core::Result<std::int64_t> count_member(const boost::json::object& object, std::
 std::string user_agent(const Request& request);
 /// JSON that holds a secret, which no cache may store.
 Response secret_response(std::string json, http::status status);
-/// `user`, `role`, and `renamed_from` if the account lost its name to another.
+/// Writes `user` and `role`, and `renamed_from` if the account lost its name to another account.
 void write_principal(JsonWriter& json, const core::Principal& principal);
 Response session_response(const core::Session& session, http::status status);
 

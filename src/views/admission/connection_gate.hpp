@@ -13,8 +13,8 @@
 
 namespace kadenza::views {
 
-/// Decides which peers may connect. Public addresses have lower limits than private ones, which may stand for
-/// a reverse proxy, and together they leave a quarter of the connections to those. Thread-safe.
+/// Decides which peers may connect. Public addresses have lower limits than private ones, which may belong to
+/// a reverse proxy. A quarter of all connections is reserved for private addresses. Thread-safe.
 class ConnectionGate {
  public:
   using Address = boost::asio::ip::address;
@@ -22,7 +22,7 @@ class ConnectionGate {
   /// `limits` must outlive it.
   explicit ConnectionGate(const HttpLimits& limits);
 
-  /// False over a limit. After true, call leave() when the connection has ended.
+  /// Returns false if the connection would exceed a limit. Otherwise, call leave() when it has ended.
   bool enter(const Address& peer, core::Instant now);
   void leave(const Address& peer);
   /// Counts a request without a login. False if the peer is over its rate, and its connection should close.

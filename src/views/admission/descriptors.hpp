@@ -13,7 +13,8 @@ namespace kadenza::views {
 /// of the node. Reads RLIMIT_NOFILE.
 HttpLimits within_descriptor_limit(HttpLimits limits);
 
-/// A descriptor kept in reserve. Without one, accept() fails and clients hang in the backlog. Thread-safe.
+/// Keeps a file descriptor in reserve, so that the server can still reject connections when the process has
+/// run out. Otherwise accept() would fail and clients would hang in the backlog. Thread-safe.
 class SpareDescriptor {
  public:
   SpareDescriptor();

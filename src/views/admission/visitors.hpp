@@ -16,9 +16,9 @@
 
 namespace kadenza::views {
 
-/// What requests without a login may use. Together they get only a part of each of the Budgets, so that users
-/// keep the rest, and no source (Request::source()) gets all of that part. Thread-safe; must outlive the
-/// connections. Errors are kTooManyRequests and overloaded().
+/// Limits the resources of requests without a login. Together they get only a part of each of the Budgets, so
+/// that users keep the rest, and no source (Request::source()) gets all of that part. Thread-safe; must
+/// outlive the connections. Errors are kTooManyRequests and overloaded().
 class Visitors {
  public:
   struct LargeBody {

@@ -6,7 +6,9 @@
 #include "rules/ingest/media_reader.hpp"
 #include "views/router.hpp"
 
-// /api/v1/uploads: the steps of a folder upload besides sending songs (docs/reference/folder-uploads.md).
+/// The routes under /api/v1/uploads, through which a client inspects a folder's files, gets an upload plan
+/// and sends the planned songs (docs/reference/folder-uploads.md). Handlers return errors as problem
+/// responses.
 namespace kadenza::views {
 
 std::vector<Route> ingest_routes();

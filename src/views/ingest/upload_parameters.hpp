@@ -15,12 +15,12 @@ struct UploadParameters {
   core::TagOverrides overrides;
   std::string path;
   bool guess = false;
-  /// At the start of a raw body, in this order.
+  /// The sizes of the parts that precede the audio in a raw body, in this order.
   std::size_t cover_bytes = 0, artist_picture_bytes = 0, lyrics_bytes = 0;
-  std::string image;  ///< the audio is `range` of this image instead of the body
+  std::string image;  ///< the audio is `range` of this CUE image instead of the body
   rules::ingest::CueRange range;
 
-  /// Ignores unknown names. kInvalidArgument for a bad value.
+  /// Sets one parameter. Ignores unknown names. kInvalidArgument for a bad value.
   core::Result<void> take(std::string_view name, std::string value);
 };
 

@@ -30,12 +30,12 @@ core::Task<Response> handle(Environment& environment, Request& request) {
   return run_operation(operation, environment, request);
 }
 
-/// For routes that need a login.
+/// Returns the authenticated user. Throws std::logic_error if the request has none.
 const core::Principal& caller(const Request& request);
 /// To be held while building a response that can be large.
 core::Task<core::Result<core::Semaphore::Permit>> query_slot(Environment& environment,
                                                              const Request& request);
-/// For each step of a long operation.
+/// Returns a fresh deadline for one step of a long operation.
 core::Deadline step_deadline(const Environment& environment);
 
 /// A request body with its share of the memory budget.
@@ -49,7 +49,8 @@ struct JsonBody {
   boost::json::object object;
   core::Semaphore::Permit permit;
 };
-/// At most 2 MiB, which is enough for every song of a playlist. Members that are not `known` are refused.
+/// Reads a JSON object of at most 2 MiB, which is enough for every song of a playlist. Rejects members that
+/// are not in `known`.
 core::Task<core::Result<JsonBody>> read_members(Environment& environment, Request& request,
                                                 std::span<const std::string_view> known);
 

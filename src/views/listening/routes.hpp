@@ -5,7 +5,8 @@
 
 #include "views/router.hpp"
 
-/// The REST routes of personal data (docs/guides/personal-data.md).
+/// The REST routes of personal data (docs/guides/personal-data.md). Each function returns a part of the
+/// server's route table.
 namespace kadenza::views::listening {
 
 std::vector<Route> annotation_routes();

@@ -25,7 +25,7 @@ inline constexpr Window kWholeList{0, UINT32_MAX};
 core::AlbumId album_of(const core::Song& song);
 inline constexpr std::string_view kUnknownAlbum = "[Unknown Album]";
 
-/// Those with songs of one artist, or all; in a fixed order.
+/// Returns the unknown albums with songs by `artist`, or all of them without one, in a fixed order.
 core::Task<core::Result<std::vector<core::AlbumDetail>>> unknown_albums(const Call& call,
                                                                         std::optional<core::ArtistId> artist);
 core::Task<core::Result<core::AlbumDetail>> find_album(const Call& call, core::AlbumId id);
@@ -39,8 +39,8 @@ core::Task<core::Result<SongsById>> find_songs(const Call& call, std::vector<cor
 // The request's `page` is ignored.
 core::Task<core::Result<std::vector<core::Song>>> list_songs(const Call& call, core::SongListRequest request,
                                                              Window window);
-/// The unknown albums take their places among the newest and follow all others by name. Random and filtered
-/// lists have none.
+/// Unknown albums are sorted into the list of newest albums, and come last in the list by name. Random and
+/// filtered lists omit them.
 core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
                                                                core::AlbumListRequest request, Window window);
 core::Task<core::Result<std::vector<core::Artist>>> list_artists(const Call& call, Window window);

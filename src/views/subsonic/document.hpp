@@ -15,7 +15,7 @@ namespace kadenza::views::subsonic {
 /// The response model: objects, lists and scalars, serialized as JSON or XML while they are added. A scalar
 /// becomes an XML attribute, an object a child element, and a list one element per item, named like the list.
 /// Names must be valid XML names and outlive the document. Text may be any bytes: what the format cannot
-/// represent becomes U+FFFD. One owner.
+/// represent becomes U+FFFD. Not thread-safe.
 class Document {
  public:
   enum class Syntax : std::uint8_t { kXml, kJson };

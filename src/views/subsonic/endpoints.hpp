@@ -5,9 +5,10 @@
 
 #include "views/subsonic/call.hpp"
 
+/// The table of Subsonic endpoints that serve() dispatches to, in groups by subject.
 namespace kadenza::views::subsonic {
 
-// One function per source file. middleware::is_repeatable() tells reads from writes by their names.
+// One function per source file. middleware::is_repeatable() tells reads from writes by endpoint name.
 std::vector<Endpoint> annotation_endpoints();
 std::vector<Endpoint> browsing_endpoints();
 std::vector<Endpoint> list_endpoints();

@@ -17,7 +17,7 @@ const core::Encoding* default_encoding(const Call& call, const core::Song& song)
 /// Sets `call.binary` to the file as it was uploaded, or to the requested range of it.
 Outcome send_original(Call& call, core::SongId song);
 
-/// In kbit/s, as Subsonic counts.
+/// The song's bit rate in kbit/s, the unit that Subsonic uses.
 inline std::uint32_t kbit_of(const core::Song& song) {
   return (song.properties.bit_rate + 500) / 1000;
 }

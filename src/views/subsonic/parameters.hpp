@@ -17,8 +17,8 @@ inline constexpr std::uint32_t kListSizeMax = 500;
 /// The year 9999 in milliseconds: the limit of times and positions.
 inline constexpr std::int64_t kMillisecondsMax = 253'402'300'799'999;
 
-/// The parameters of a request, from its URL and its form. One with an empty value counts as absent. The
-/// accessors fail with kInvalidArgument. Pure.
+/// Typed access to the parameters of a request, from its URL and its form. A parameter with an empty value
+/// counts as absent. The accessors fail with kInvalidArgument. `target` must outlive this object.
 struct Parameters {
   const Target& target;
 
@@ -27,7 +27,7 @@ struct Parameters {
   /// Required if there is no `otherwise`.
   core::Result<std::int64_t> integer(std::string_view name, std::optional<std::int64_t> otherwise,
                                      std::int64_t largest = std::numeric_limits<std::int32_t>::max()) const;
-  /// A list size; one over `largest` is lowered to it.
+  /// Reads a list size and clamps it to `largest`.
   core::Result<std::uint32_t> count(std::string_view name, std::uint32_t otherwise,
                                     std::uint32_t largest = kListSizeMax) const;
   /// Given in seconds, which may have a fraction; 0 if absent.
@@ -36,7 +36,8 @@ struct Parameters {
 };
 
 core::Error missing_parameter(std::string_view name);
-/// From 0 to `largest`. A fraction is dropped: JavaScript clients send positions with one.
+/// Parses a number from 0 to `largest`. Drops any fraction, since JavaScript clients send fractional
+/// positions.
 core::Result<std::int64_t> parse_integer(std::string_view name, std::string_view text, std::int64_t largest);
 
 /// How the client wants its response.

@@ -19,8 +19,9 @@ struct ZipMember {
   core::WallTime modified{};
 };
 
-/// An uncompressed ZIP file that is written as it is read, with one song open at a time. The first is opened
-/// at once. Errors, also those of read(), are the library's, which must outlive the stream.
+/// Opens an uncompressed ZIP file that is generated as it is read, with one song open at a time. The first
+/// song is opened immediately. Errors, including those of read(), come from `library`, which must outlive the
+/// stream.
 core::Task<core::Result<std::unique_ptr<core::AudioStream>>> open_zip(core::MusicLibrary& library,
                                                                       std::vector<ZipMember> members,
                                                                       core::Deadline deadline);
