@@ -28,6 +28,10 @@ def music(album, tmp_path_factory):
     for file in files:
         if mutagen.File(file, easy=True)["album"] == title:
             shutil.copy(file, folder / "Album")
+    for file in (folder / "Album").glob("*.mp3"):
+        tagged = mutagen.File(file)
+        tagged.tags.delall("APIC")  # the synthesised MP3's embedded cover would take precedence over the file
+        tagged.save()
     (folder / "Album/cover.jpg").write_bytes(formats.cover_jpeg())
     flac = folder / "noise.flac"
     formats.ffmpeg("-f", "lavfi", "-i", "anoisesrc=d=150:r=96000:seed=1", "-compression_level", 0,
