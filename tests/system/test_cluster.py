@@ -239,6 +239,7 @@ def test_an_entry_node_killed_during_an_upload_leaves_nothing(cluster, next_tune
     assert answer.status_code == 201, answer.text
     check_everywhere(others, answer.json()["song"], tune)
     entry.start()
+    wait_until(lambda: entry.audio(answer.json()["song"]["id"]).ok, "the restarted node reaches a replica")
     check_everywhere([entry], answer.json()["song"], tune)
     # As one of its holders it may copy the song by now.
     wait_until(lambda: not any((entry.data / "blobs" / "staging").iterdir()), "nothing half is left")
@@ -351,6 +352,7 @@ def test_a_hung_node_holds_neither_uploads_nor_listeners_up(cluster, next_tune):
         for song, tune in kept:
             check_everywhere(nodes[:3], song, tune)
     # It catches up with what it missed.
+    wait_until(lambda: nodes[3].audio(song["id"]).ok, "the resumed node reaches a replica")
     check_everywhere([nodes[3]], song, tune)
 
 

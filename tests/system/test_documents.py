@@ -111,8 +111,8 @@ def test_writers_on_three_nodes_lose_nothing_through_kills_and_a_partition(clust
         for writer in writers:
             writer.wait_more()
         here, there = writers[0], writers[2]
-        wait_until(lambda: shown(here.node) is not None, "this side can be read")
-        assert there.acknowledged[-1] not in shown(here.node)["members"], "the network was not cut"
+        seen = wait_until(lambda: shown(here.node), "this side can be read")
+        assert there.acknowledged[-1] not in seen["members"], "the network was not cut"
     for writer in writers:
         writer.wait_more(1)
         writer.stop()
@@ -182,7 +182,7 @@ def test_too_few_nodes_refuse_a_change_and_nothing_is_hidden(cluster):
     for node in nodes[1:]:
         node.start()
     wait_until(lambda: edit(nodes[0], {"addMember": "c"}), "changes go on", 60)
-    assert {"a", "c"} <= set(shown(nodes[2])["members"])
+    assert {"a", "c"} <= set(wait_until(lambda: shown(nodes[2]), "the third node has a read quorum")["members"])
 
 
 @pytest.mark.parametrize(("request_", "words"), [

@@ -8,6 +8,7 @@ import pytest
 from cluster import Cluster
 from fixtures import collection, mp3
 from kadenza import BINARY, assert_problem, wait_until
+from retention.world import items
 from slow_link import add_node, start_cluster
 from test_account import account, as_user, log_in
 
@@ -41,7 +42,10 @@ def files(node):
 
 
 def wait_song(node, title):
-    return wait_until(lambda: collection.songs(node).get(title), f"{title} is listed")
+    def listed():
+        return {song["title"]: song for song in items(node, "/songs", limit=500)}.get(title)
+
+    return wait_until(listed, f"{title} is listed")
 
 
 def missing(node):

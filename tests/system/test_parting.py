@@ -38,6 +38,8 @@ def sign_up(node, invitation, name):
 def test_a_removal_ends_the_sessions_of_that_host_even_those_it_has_not_heard_of(cluster):
     home, friend, third = cluster.grow(3)
     ours, known = browser_on(home), browser_on(friend).at(home)
+    for node in (home, third):
+        wait_until(lambda: len(account(node, "session", "list", "admin")["sessions"]) == 2, "both sessions have spread")
     home.stop()
     unknown = browser_on(friend)
     wait_until(lambda: len(account(third, "session", "list", "admin")["sessions"]) == 3, "the third node knows it")

@@ -184,7 +184,7 @@ def test_both_sides_of_a_partition_write_and_agree_when_it_heals(cluster, next_t
             for side in (ones, others):
                 tune = next_tune()
                 uploaded.append((stored_at_last(side[turn], tune), tune))
-        assert {node.json("/totals")["songs"] for node in ones} == {7}
+        wait_until(lambda: {node.json("/totals")["songs"] for node in ones} == {7}, "this side lists only its own songs")
         # 503 while a node still counts the other side among the song's replicas.
         assert {node.get(f"/songs/{uploaded[3][0]['id']}").status_code for node in ones} <= {404, 503}
 
