@@ -267,10 +267,10 @@ core::Task<Result<Piece>> RemoteSongs::fetch_from_others(std::shared_ptr<const R
       co_return piece;
     }
     const bool final = piece.error().code == Errc::kNotFound ||
-                       piece.error().code == Errc::kInvalidArgument || is_folder_offline(piece.error()) ||
-                       piece.error().detail.is(core::message_ids::kSongNodeOffline);
-    const bool too_late = parts_.clock.now() + kRoundPause >= request->deadline;
-    if (final || (too_late && !core::planted(core::PlantedBug::kEndlessFetch))) co_return piece;
+                       piece.error().code == Errc::kInvalidArgument || is_folder_offline(piece.error());
+    const bool give_up = piece.error().detail.is(core::message_ids::kSongNodeOffline) ||
+                         parts_.clock.now() + kRoundPause >= request->deadline;
+    if (final || (give_up && !core::planted(core::PlantedBug::kEndlessFetch))) co_return piece;
     co_await parts_.timers.sleep_until(parts_.clock.now() + kRoundPause);
   }
 }
