@@ -52,6 +52,27 @@ def dsf():
             + struct.pack("<4sQ", b"data", 12 + len(audio)) + audio)
 
 
+def with_crc(data, bits, polynomial):
+    crc = 0
+    for byte in data:
+        crc ^= byte << bits - 8
+        for _ in range(8):
+            crc = crc << 1 ^ (polynomial if crc >> bits - 1 else 0)
+    return data + crc.to_bytes(bits // 8, "big")
+
+
+def flac_without_frame_rates(samples, block):
+    """16-bit mono at 8 kHz, uncompressed. Its frames have sample rate code 0, which FFmpeg never writes."""
+    flac = struct.pack(">4sIHH6xQ16x", b"fLaC", 0x80000022, block, block, 8000 << 44 | 15 << 36 | len(samples))
+    for number, start in enumerate(range(0, len(samples), block)):
+        part = samples[start:start + block]
+        code = {192: 1, 1152: 3, 4096: 12}.get(len(part), 6 if len(part) <= 256 else 7)
+        size = (len(part) - 1).to_bytes(code - 5, "big") if code in (6, 7) else b""
+        header = with_crc(bytes([0xFF, 0xF8, code << 4, 0x08]) + chr(number).encode() + size, 8, 0x107)
+        flac += with_crc(header + struct.pack(f">B{len(part)}h", 2, *part), 16, 0x18005)
+    return flac
+
+
 def add_ape_tag(path):
     tag = mutagen.apev2.APEv2()
     tag.update({"Title": f"Año {path.name}", "Artist": "Formats",
@@ -120,6 +141,14 @@ def test_a_wav_without_its_length(node, tmp_path, placeholder):
     struct.pack_into("<I", audio, 4, min(placeholder + 36, 0xFFFFFFFF))
     struct.pack_into("<I", audio, audio.index(b"data") + 4, placeholder)
     assert node.stored(bytes(audio))["duration_ms"] == SECONDS * 1000
+
+
+@pytest.mark.parametrize("block", [192, 250, 1152, 4096])
+def test_a_flac_whose_frames_take_the_sample_rate_from_streaminfo(node, block):
+    audio = flac_without_frame_rates(random.Random(block).choices(range(1000), k=SECONDS * 8000), block)
+    song = node.stored(audio, title=f"Blocks of {block}", artist="Formats")
+    assert (song["duration_ms"], song["sample_rate"]) == (SECONDS * 1000, 8000)
+    assert_problem(node.upload(audio[:len(audio) // 2], title="Cut", artist="Formats"), 422, "damaged_media")
 
 
 def test_a_trimmed_mp3_gets_its_true_length(node, tmp_path):

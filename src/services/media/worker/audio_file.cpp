@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cmath>
 #include <new>
 #include <optional>
+#include <span>
 #include <string>
 
 #include <fmt/format.h>
@@ -102,6 +104,21 @@ bool has_last_ogg_page(FileSource& source) {
   for (std::size_t i = 0; i < segments && kHeaderBytes + i < page.size(); ++i)
     length += page[kHeaderBytes + i];
   return length <= page.size();
+}
+
+/// FFmpeg gives no duration to a FLAC frame that takes its sample rate from STREAMINFO. Returns the block
+/// size in the header of such a frame (RFC 9639, section 9.1), and 0 for anything else.
+int missing_flac_duration(std::span<const std::uint8_t> frame) {
+  if (frame.size() < 5 || frame[0] != 0xFF || (frame[1] & 0xFEU) != 0xF8 || (frame[2] & 0x0FU) != 0) return 0;
+  const int code = frame[2] >> 4;
+  if (code == 0) return 0;
+  if (code == 1) return 192;
+  if (code <= 5) return 144 << code;
+  if (code >= 8) return 1 << code;
+  // Other sizes follow the frame number, whose length is coded as in UTF-8.
+  const std::size_t at = 4 + static_cast<std::size_t>(std::max(std::countl_one(frame[4]), 1));
+  if (frame.size() < at + 2) return 0;
+  return 1 + (code == 6 ? frame[at] : frame[at] << 8 | frame[at + 1]);
 }
 
 /// Files may name other files (MP4 data references): none is ever opened.
@@ -219,6 +236,8 @@ core::Result<bool> AudioFile::next(AVPacket& packet) {
           read, core::message("audio_stream_truncated", "the file is truncated or corrupt after {} s",
                               in_tenths(seconds_read())));
     if (packet.stream_index != stream_->index) continue;
+    if (container_ == Container::kFlac && packet.duration == 0)
+      packet.duration = missing_flac_duration({packet.data, static_cast<std::size_t>(packet.size)});
     account(packet);
     return true;
   }
