@@ -285,6 +285,19 @@ def test_an_interrupted_join_is_repeated_and_namesakes_keep_their_own_songs(worl
     assert [one["name"] for one in carl.at(friend).items("/playlists")] == ["Diary"]
 
 
+def test_personal_data_arrives_before_its_users(world):
+    home, friend = world.join(), begin_alone(world)
+    ben = User.create(friend, "ben")
+    names = [f"Mix {number:02}" for number in range(40)]
+    for name in names:
+        ben.new_playlist(name)
+    give_token(friend, home)
+    friend.launch()
+    ben = ben.at(home)
+    friend.kill()
+    assert sorted(one["name"] for one in ben.items("/playlists")) == names
+
+
 @pytest.mark.full
 def test_a_backup_from_before_the_join_joins_again_with_the_same_accounts(world, tmp_path):
     home, friend = world.join(), begin_alone(world)

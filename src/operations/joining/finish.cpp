@@ -2,15 +2,21 @@
 #include "operations/joining/finish.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "core/log.hpp"
 #include "core/replace_file.hpp"
 #include "distributed/catalogue/member_rows.hpp"
 #include "distributed/cluster/joined_accounts.hpp"
+#include "distributed/documents/document.hpp"
+#include "distributed/documents/methods.hpp"
+#include "distributed/messages/song_message.hpp"
 #include "distributed/rpc/secure_random.hpp"
 #include "interface/join_view.hpp"
 #include "operations/cluster_access.hpp"
@@ -19,6 +25,7 @@
 #include "services/folders/registry.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/local_replication.hpp"
+#include "services/listeners/erased_accounts.hpp"
 #include "services/listeners/foreign_documents.hpp"
 #include "services/listeners/local_store.hpp"
 #include "services/scrobbling/queue.hpp"
@@ -69,6 +76,42 @@ struct LibraryImport {
     for (const auto& [key, entry] : join.accounts.users.entries()) accounts[key] = new_key(key);
     accounts[join.admin] = new_key(join.admin);
     return services::listeners::move_personal_data(library.documents(), std::move(accounts));
+  }
+
+  Task<Result<void>> send_personal_data_to(distributed::kademlia::Contact member) const {
+    constexpr std::size_t kPageSize = 16;
+    std::vector<std::string> keys{new_key(join.admin)};
+    for (const auto& [key, entry] : join.accounts.users.entries()) keys.push_back(new_key(key));
+    const services::listeners::ErasedAccounts recogniser(std::move(keys));
+    for (std::optional<core::DocumentId> after;;) {
+      KADENZA_CO_TRY(const auto page, co_await library.documents().page(after, kPageSize));
+      for (const auto& stored : page) {
+        if (!stored.state) continue;
+        const auto document = distributed::documents::decode(*stored.state);
+        if (!document) continue;
+        if (!recogniser.owns(stored.id, *document) && recogniser.fields_in(stored.id, *document).empty())
+          continue;
+        kadenza::v1::MergeDocumentRequest request;
+        request.set_id(distributed::messages::bytes_of(stored.id));
+        request.set_state(*stored.state);
+        const auto by = clock.now() + distributed::documents::transfer_timeout(stored.state->size());
+        KADENZA_CO_TRY_VOID(
+            co_await distributed::peers::call(cluster.peers(), member, std::move(request), by));
+      }
+      if (page.size() < kPageSize) co_return Result<void>();
+      after = page.back().id;
+    }
+  }
+
+  /// Must precede accounts(): a member that knows a user but none of their documents reports empty lists
+  /// while this node is off. If no member takes them now, repair copies them later.
+  Task<void> send_personal_data() const {
+    const auto members = cluster.known_contacts();
+    for (const auto& member : members) {
+      const auto sent = co_await send_personal_data_to(member);
+      if (sent) co_return;
+      core::log::warn("cannot copy personal data to node {} yet: {}", member.id.text(), sent.error().detail);
+    }
   }
 
   /// The node may have another name in the cluster, and the folders' owners have other keys.
@@ -136,6 +179,7 @@ Task<Result<void>> finish_join(std::filesystem::path data, services::library::Lo
     KADENZA_CO_TRY_VOID(co_await steps.personal_data());
     KADENZA_CO_TRY_VOID(co_await steps.folders());
     KADENZA_CO_TRY_VOID(steps.unsent_scrobbles());
+    co_await steps.send_personal_data();
     KADENZA_CO_TRY_VOID(steps.accounts());
   }
   // Durably: if it came back after a power cut, the cluster's own data would be moved.
