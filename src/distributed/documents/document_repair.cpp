@@ -261,7 +261,8 @@ core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
   co_return merged;
 }
 
-/// True when the local copy changed. Errors are those of the request.
+/// True when the local copy changed. A copy that is refused for good is no error, or this node would never
+/// catch up.
 core::Task<Result<bool>> DocumentRepair::fetch(kademlia::Contact source, Held theirs) {
   const auto id = document_of(theirs.version.id);
   v1::ReadDocumentRequest request;
@@ -273,9 +274,9 @@ core::Task<Result<bool>> DocumentRepair::fetch(kademlia::Contact source, Held th
   const auto before = parts_.copies.held().find(key_of(id));
   const auto version = co_await merge(id, reply.state());
   if (!version) {
-    if (!is_permanent(version.error()))
-      core::log::warn("document {} cannot be merged: {}", id.text(), version.error().detail);
-    co_return false;
+    if (is_permanent(version.error())) co_return false;
+    core::log::warn("document {} cannot be merged: {}", id.text(), version.error().detail);
+    co_return std::unexpected(version.error());
   }
   if (before && before->version == *version) co_return false;
   ++merged_;

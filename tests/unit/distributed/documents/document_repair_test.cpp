@@ -156,6 +156,23 @@ TEST_F(DocumentRepairTest, AReplicaThatHasCaughtUpHasWhatTheOthersStoredSinceThe
   EXPECT_TRUE(has(replica, document));
 }
 
+TEST_F(DocumentRepairTest, AReplicaThatCannotStoreADocumentHasNotCaughtUp) {
+  auto& replica = ranked(2);
+  const auto document = named("Mix");
+  world.crash(replica);
+  give(ranked(0), document);
+  give(ranked(1), document);
+  world.start(replica);
+  auto& copies = replica.running()->member().document_copies();
+  while (!copies.is_current()) world.engine().run_for(100us);
+  copies.set_current(false);  // every merge fails
+  const auto has_caught_up = [&] { return copies.catch_up().with.contains(ranked(0).id); };
+  EXPECT_FALSE(eventually(1min, has_caught_up));
+  copies.set_current(true);
+  EXPECT_TRUE(eventually(5min, has_caught_up));
+  EXPECT_TRUE(has(replica, document));
+}
+
 TEST_F(DocumentRepairTest, ANodeThatIsCatchingUpIsShownSurplusCopiesOfItsOwnPartitionsOnly) {
   world.run_for(5min);  // so that no round hands the copy off at once
   give(ranked(4), named("Mix"));
