@@ -54,6 +54,9 @@ core::Result<bool> BlobReferences::remove_if_unused(const core::Digest& digest) 
 core::Result<void> BlobReferences::remove_duplicate(const core::Digest& digest) {
   const std::lock_guard lock(mutex_);
   if (pins_.contains(digest)) return core::fail(core::Errc::kConflict, "the file is being stored again");
+  // A cover is read only from the store, and its song cannot be copied without it.
+  KADENZA_TRY(const bool cover, records_.names_cover(digest));
+  if (cover) return core::fail(core::Errc::kConflict, "the file is the cover of a song");
   return store_.remove(digest);
 }
 

@@ -40,7 +40,7 @@ class BlobReferences {
   core::Result<bool> remove_if_unused(const core::Digest& digest);
 
   /// Deletes a blob that records still name, because a library folder has the same bytes. kConflict while it
-  /// is pinned.
+  /// is pinned or a record names it as its cover.
   core::Result<void> remove_duplicate(const core::Digest& digest);
 
   /// A record of `song` has been committed.

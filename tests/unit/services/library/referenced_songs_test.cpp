@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 
 #include "core/sha256.hpp"
+#include "services/library/file_references.hpp"
 #include "services/library/health_check.hpp"
 #include "support/local_library.hpp"
 #include "support/tones.hpp"
@@ -213,6 +214,22 @@ TEST_F(ReferencedSongsTest, ADuplicateIsReleasedOnlyForAWholeIndependentFile) {
   EXPECT_EQ(await(songs().release_duplicates(files, false))->bytes, song.size);
   EXPECT_FALSE(await(songs().backup(files))->songs.at(0).stored_here);
   EXPECT_EQ(play(song), tone_);
+}
+
+TEST_F(ReferencedSongsTest, AStoredCoverIsNotReleasedForItsFileInTheFolder) {
+  const Bytes picture{1, 2, 3};
+  auto with_cover = names();
+  with_cover.cover = core::Image{"image/png", picture};
+  const auto song = add("a.wav", tone_, with_cover);
+  const auto hash = core::sha256(picture);
+  ASSERT_EQ(song.cover, hash);
+  write("cover.png", picture);
+  ASSERT_TRUE(
+      await(songs().hold("folder", file("cover.png"), {{hash.bytes}, hash, picture.size()}, kNoDeadline)));
+  ASSERT_TRUE(songs().is_referenced(hash));
+
+  EXPECT_FALSE(await(library_->songs().references()->release(hash)));
+  EXPECT_TRUE(await(library_->songs().cover_of(song.id)));
 }
 
 TEST_F(ReferencedSongsTest, RepeatedCountsOfALargeFolderFollowItsHolds) {
