@@ -120,3 +120,18 @@ def test_held_files_are_not_served_and_erased_ones_leave_every_node(new_node, tm
     wait_until(lambda: not any(stores(node, one) for node in (ana, ben) for one in secrets), "they are deleted", 120)
     folder(ana, "scan")
     assert list(collection.songs(ben)) == ["One 2"] and list(files(ana)) == ["Ana/One/02.mp3"]
+
+
+def test_erasing_a_file_leaves_another_encoding_of_its_song_in_the_trash(new_node, tmp_path):
+    music = tmp_path / "Music"
+    lossy, _ = write_album(music, "One", 0)
+    lossless = collection.convert(lossy, lossy.with_suffix(".flac"))
+    kept, erased = lossless.read_bytes(), lossy.read_bytes()
+    ana, ben = back_up(new_node, music)
+    lossy.unlink()
+    lossless.unlink()
+    folder(ana, "scan")
+    folder(ana, "prune", "--all")
+    assert folder(ana, "erase", lossy, "--yes")["erased"] == 1
+    wait_until(lambda: not stores(ben, erased), "the erased file is deleted", 120)
+    assert stores(ben, kept)

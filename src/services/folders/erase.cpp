@@ -93,15 +93,19 @@ class Erasure {
   bool is_target(std::string_view key) const { return is_within(path_of_key(key), scope_); }
 
   /// Whether a version at another path belongs to a file or song whose remaining paths are all being erased.
+  /// Another encoding of the song is a different file, and keeps its time in the trash.
   bool is_earlier_name(const KnownFile& version) const {
     const auto held = held_file(version);
-    return held && ids_.contains(held->id) &&
-           std::ranges::all_of(folder_.list->known().paths_of(held->id),
-                               [this](const auto& path) { return is_target(path); });
+    if (!held || !ids_.contains(held->id)) return false;
+    const bool same_audio = files_.contains(held->audio) ||
+                            (!version.songs.empty() && streams_.contains(version.songs.front().stream));
+    return same_audio && std::ranges::all_of(folder_.list->known().paths_of(held->id),
+                                             [this](const auto& path) { return is_target(path); });
   }
 
   void take(const KnownFile& file) {
     for (const core::FileIdentity& song : file.songs) {
+      streams_.insert(song.stream);
       if (is_cue_image(file)) tracks_.insert(*files_.insert(song.file).first);
     }
     for (const library::FileSong& held : holds_of(file)) {
@@ -239,6 +243,7 @@ class Erasure {
   const PathSet scope_{request_.within};
   std::set<core::Digest> files_, tracks_;  ///< all that are erased, and those that were cut from CUE images
   std::set<core::SongId> ids_;             ///< their FileSong::id
+  std::set<core::Digest> streams_;         ///< their audio without tags
   std::set<core::SongId> needed_;          ///< the holds that other paths of the folder need
   std::vector<file_lists::ListedFolder> folders_;
   std::vector<core::SongId> doomed_;
