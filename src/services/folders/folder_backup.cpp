@@ -34,7 +34,8 @@ struct WantedFile {
 core::Message no_online_copy() {
   return core::message(
       "folder_restore_no_copy",
-      "No online node has a copy. If a node or disk is offline, restore again when it is back.");
+      "No online node has a copy. If a node or disk is offline, restore again when it is back. "
+      "An earlier version may be in the trash: see “kadenza trash list”.");
 }
 
 core::Message only_tracks_stored() {
