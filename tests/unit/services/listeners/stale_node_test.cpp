@@ -150,6 +150,7 @@ TEST_F(StaleNode, ACutOffNodeThatLacksAListedPartRefusesInsteadOfOmittingIt) {
   other.cut_off = true;
   EXPECT_FALSE(call(other.listeners.current_annotations(ana, false, kForever)));
   heal();
+  EXPECT_TRUE(call(other.listeners.current_annotations(ana, false, kForever)));
   EXPECT_EQ(shown(other, song).plays, 1U);
 }
 
