@@ -72,6 +72,7 @@ std::uint64_t artist_hash(std::string_view artist) {
 struct LibraryIndex::Fit {
   bool size = false, title = false, plain_title = false, album = false, plain_album = false;
   bool position = false, duration = false, year = false;
+  bool close_length = false;  ///< within kCloseDurationMs, also judging by the streams
   // Both sides say, and disagree:
   bool other_album = false, other_position = false, other_duration = false, other_recording = false;
   bool other_length = false;   ///< by kCloseDurationMs, also judging by the streams
@@ -223,10 +224,12 @@ LibraryIndex::Fit LibraryIndex::fit(const Facts& wanted, std::uint32_t row) cons
   result.duration = timed && apart <= kSameDurationMs;
   result.other_duration = timed && !result.duration;
   result.other_recording = timed && apart > kSimilarDurationMs;
+  result.close_length = timed && apart <= kCloseDurationMs;
   result.other_length = timed && apart > kCloseDurationMs;
   if (!timed && wanted.streamed_ms > 0 && song.duration_ms > 0) {
     const auto excess = std::int64_t{wanted.streamed_ms} - song.duration_ms;
     result.duration = std::abs(excess) <= kSameDurationMs;
+    result.close_length = std::abs(excess) <= kCloseDurationMs;
     result.other_length = (wanted.streamed_whole ? std::abs(excess) : excess) > kCloseDurationMs;
   }
   result.other_version = wanted.versions != song.versions && !result.plain_album;
@@ -344,17 +347,20 @@ LibraryIndex::Rows LibraryIndex::namesakes(const Track& track, const Facts& want
 
 /// For titles that differ in an addition such as "Radio Edit" or "Live at Leeds". If only one side has it,
 /// the same album and duration make a match; on a live album, where it says nothing new, the album does.
-/// Other songs of the same kind of version are candidates.
+/// Other songs of the same kind of version are candidates, and so is a later mix of the recording.
 Found LibraryIndex::by_base_title(const Track& track, const Facts& wanted) const {
+  static const auto kDatedMix = versions_in("2019 mix");
   Rows likely, possible;
   for (const auto row : related_rows(track, wanted)) {
     const Facts& song = rows_[row];
-    if (song.versions != wanted.versions && song.title_versions != wanted.title_versions) continue;
+    const auto other_versions =
+        std::min(song.versions ^ wanted.versions, song.title_versions ^ wanted.title_versions);
+    if (other_versions != 0 && other_versions != kDatedMix) continue;
     const auto one = fit(wanted, row);
     possible.insert(one.plain_album || one.duration ? possible.begin() : possible.end(), row);
     const bool one_is_bare = song.plain_title == song.base_title || wanted.plain_title == wanted.base_title;
     const bool only_says_live = (song.title_versions | wanted.title_versions) == versions_in("live");
-    if (one_is_bare && one.plain_album && !one.other_position && !one.other_length &&
+    if (other_versions == 0 && one_is_bare && one.plain_album && !one.other_position && !one.other_length &&
         (one.duration || only_says_live))
       likely.push_back(row);
   }
@@ -382,7 +388,14 @@ bool LibraryIndex::is_same_recording(const Track& track, const Facts& wanted, st
   const Facts& song = rows_[row];
   const auto one = fit(wanted, row);
   if (one.contradicts(track)) return false;
-  if (one.size || one.plain_album || (one.duration && wanted.duration_ms > 0)) return true;
+  if (one.size || (one.duration && wanted.duration_ms > 0)) return true;
+  if (one.plain_album) {
+    if (!one.other_length) return true;
+    // Another edition may have another edit, or the song a second time with a guest.
+    const std::int64_t length = wanted.duration_ms > 0 ? wanted.duration_ms : wanted.streamed_ms;
+    return std::abs(length - song.duration_ms) <= kSimilarDurationMs &&
+           (!wanted.has_guests || credits_guest(track, wanted, row));
+  }
 
   // Subtitles tell two versions of an album apart, and a stream's length may be that of either.
   const bool same_base_album = wanted.base_album == song.base_album;
@@ -390,14 +403,19 @@ bool LibraryIndex::is_same_recording(const Track& track, const Facts& wanted, st
     return false;
   if (one.duration) return true;
   if (wanted.album_kind == kConcert || song.album_kind == kConcert) return false;
-  if (!one.other_album) return true;
+  if (wanted.album == 0) return true;
+  // A file without an album may be any version, such as a video's, so whatever length is known must agree.
+  if (song.album == 0 && (one.close_length || wanted.streamed_ms > 0)) return one.close_length;
   if (wanted.has_guests) return credits_guest(track, wanted, row);
-  if (same_base_album || wanted.album_kind == kSingle) return true;
+  if (same_base_album) return true;
 
-  // A further artist suggests a later duet. Spotify's singles, accepted above, often omit their guests.
-  if (song.has_guests || song.artist != artist_hash(track.artist)) return false;
+  // A further artist suggests a later duet. Spotify's singles often omit their guests, so for those it also
+  // takes a stream of another length.
+  const bool further_artist = song.has_guests || song.artist != artist_hash(track.artist);
+  if (wanted.album_kind == kSingle) return !further_artist || wanted.streamed_ms == 0 || one.close_length;
+  if (further_artist) return false;
   // Streaming services carry many compilations of unlabelled re-recordings.
-  return wanted.album_kind != kCompilation && song.album_kind != kOrdinary;
+  return wanted.album_kind != kCompilation && (song.album == 0 || song.album_kind != kOrdinary);
 }
 
 /// A streaming service names whichever release it has, so the artist's songs on other albums are considered

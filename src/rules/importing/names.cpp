@@ -55,7 +55,8 @@ enum VersionBit : std::uint8_t {
   kAcousticBit = 4,
   kRemixBit = 8,
   kNoVoiceBit = 16,
-  kRemakeBit = 32
+  kRemakeBit = 32,
+  kDatedMixBit = 64
 };
 constexpr std::array<std::pair<std::string_view, VersionBit>, 27> kVersionWords{{
     {"concerts", kLiveBit},
@@ -265,6 +266,8 @@ std::uint8_t versions_in(std::string_view text) {
     if (words[i] == "live" && is_live_a_verb(text, words, i)) continue;
     if (begins_concert_name(std::span(words).subspan(i))) versions |= kLiveBit;
     if (i > 0 && is_remake_label(words[i - 1], words[i])) versions |= kRemakeBit;
+    if (words[i] == "mix" && std::ranges::any_of(std::span(words).first(i), is_year_word))
+      versions |= kDatedMixBit;
     for (const auto& [name, bit] : kVersionWords) {
       if (words[i] == name) versions |= bit;
     }

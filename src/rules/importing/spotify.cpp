@@ -4,11 +4,14 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
+#include <string>
 #include <tuple>
 #include <utility>
 
 #include "core/json_input.hpp"
 #include "core/percent_encoding.hpp"
+#include "rules/importing/names.hpp"
 #include "rules/ingest/m3u.hpp"
 
 namespace kadenza::rules::importing {
@@ -64,6 +67,30 @@ std::pair<std::uint32_t, bool> likely_length(const std::vector<std::uint32_t>& l
     length = lengths[last];
   }
   return {length, most > 0};
+}
+
+/// Spotify renames a song with each remaster. A guest may mean another recording, so such a title stays
+/// whole.
+std::string_view recording_title(std::string_view title) {
+  return guests_in(title).empty() ? plain_title(title) : title;
+}
+
+using SongName = std::pair<std::string_view, std::string_view>;  ///< artist and title
+
+/// The songs that are on several albums other than singles and compilations, which suggests several
+/// recordings. A stream without an album may have the length of any of them.
+std::set<SongName> songs_on_several_albums(const History& history) {
+  std::map<SongName, std::string> first_album;
+  std::set<SongName> songs;
+  for (const Entry& song : history.entries()) {
+    const bool is_local = song.duration.count() > 0;
+    if (is_local || song.album.empty() || album_kind(song.album, song.title) != AlbumKind::kOrdinary)
+      continue;
+    const auto album = key_of(base_title(plain_album(song.album)));
+    const auto known = first_album.try_emplace({song.artist, song.title}, album).first;
+    if (known->second != album) songs.insert(known->first);
+  }
+  return songs;
 }
 
 }  // namespace
@@ -143,16 +170,22 @@ core::Result<bool> SpotifyReader::read_json(const boost::json::value& file) {
 
 void SpotifyReader::finish() {
   // Each entry by itself: the two histories list the same streams, which would look like repeats.
-  std::map<std::pair<std::string_view, std::string_view>, const Entry*> without_album;
+  std::map<SongName, const Entry*> without_album;
   for (auto& [index, lengths] : streams_) {
     Entry& song = history_[index];
     std::ranges::sort(lengths);
     std::tie(song.streamed_ms, song.streamed_whole) = likely_length(lengths);
-    if (song.album.empty()) without_album.try_emplace({song.artist, song.title}, &song);
+    if (!song.album.empty()) continue;
+    without_album[{song.artist, song.title}] = &song;
+    without_album.try_emplace({song.artist, recording_title(song.title)}, &song);
   }
+  const auto ambiguous = songs_on_several_albums(history_);
   for (EntryIndex index = 0; index < history_.entries().size(); ++index) {
     Entry& song = history_[index];
-    const auto streamed = without_album.find({song.artist, song.title});
+    if (ambiguous.contains({song.artist, song.title})) continue;
+    auto streamed = without_album.find({song.artist, song.title});
+    if (streamed == without_album.end())
+      streamed = without_album.find({song.artist, recording_title(song.title)});
     if (song.kind != core::ItemKind::kSong || song.streamed_ms > 0 || streamed == without_album.end())
       continue;
     song.streamed_ms = streamed->second->streamed_ms;

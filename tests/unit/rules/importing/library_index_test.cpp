@@ -46,6 +46,8 @@ class ImportMatching : public testing::Test {
     add("joint", wanted("Marsh", "Heron & Otter", "The Best of Heron", 160, 5));
     add("dated", wanted("Eddy", "Heron", "Lima 1977-05-08", 220, 1));
     add("night", wanted("Mist", "Heron", "Delta (Night)", 230, 1));
+    add("loose", wanted("Shoal", "Heron", "", 270));
+    add("mixed", wanted("Brook (2019 Mix)", "Heron", "Delta (Deluxe Edition)", 185, 2));
     index_.seal();
     index_.add_path("Gulls/Stage/07.mp3", core::SongId{core::sha256("live").bytes});
     index_.add_path("CD1/01.mp3", core::SongId{core::sha256("first").bytes});
@@ -225,7 +227,10 @@ TEST_F(ImportMatching, DoubtsWhatMayBeALaterDuet) {
   EXPECT_EQ(find(wanted("Sedge", "Heron", "Debut")), "?");
   EXPECT_EQ(find(wanted("Marsh", "Heron", "Debut")), "?");
   EXPECT_EQ(find(wanted("Marsh", "Heron", "Debut", 160)), "joint");
-  EXPECT_EQ(find(wanted("Sedge", "Heron", "Sedge")), "featured");
+  auto single = wanted("Sedge", "Heron", "Sedge");
+  EXPECT_EQ(find(single), "featured");
+  single.streamed_ms = 100'000;
+  EXPECT_EQ(find(single), "?");
 }
 
 TEST_F(ImportMatching, NeedsALengthForWhatMayBeAConcert) {
@@ -246,6 +251,37 @@ TEST_F(ImportMatching, TellsEditionsOfAnAlbumFromItsVersions) {
 TEST_F(ImportMatching, ReadsAVersionAfterTheGuests) {
   EXPECT_EQ(find(wanted("Pier (feat. Vole - Club Mix)", "Heron", "Gravel")), "?");
   EXPECT_EQ(find(wanted("Pier (feat. Vole - Original Mix)", "Heron", "Gravel")), "pier");
+}
+
+TEST_F(ImportMatching, ASongWithoutAnAlbumMayBeAnyVersion) {
+  EXPECT_EQ(find(wanted("Shoal", "Heron")), "loose");
+  EXPECT_EQ(find(wanted("Shoal", "Heron", "Debut", 274)), "loose");
+  EXPECT_EQ(find(wanted("Shoal", "Heron", "Golden Hits")), "?");
+  EXPECT_EQ(find(wanted("Shoal (feat. Stoat)", "Heron", "Duets")), "?");
+  auto track = wanted("Shoal", "Heron", "Debut");
+  EXPECT_EQ(find(track), "loose");
+  track.streamed_ms = 220'000;
+  EXPECT_EQ(find(track), "?");
+  track.streamed_ms = 267'000;
+  EXPECT_EQ(find(track), "loose");
+}
+
+TEST_F(ImportMatching, DoubtsALaterMixOfTheSameLength) {
+  EXPECT_EQ(find(wanted("Brook - Remastered 2009", "Heron", "Delta", 185)), "?");
+  EXPECT_EQ(find(wanted("Brook - 2019 Mix", "Heron", "Delta")), "mixed");
+  EXPECT_EQ(find(wanted("Harbour - 2019 Stereo Mix", "The Gulls", "Studio", 200)), "?");
+}
+
+TEST_F(ImportMatching, DoubtsAnotherLengthEvenOnTheSameAlbum) {
+  EXPECT_EQ(find(wanted("Lantern (feat. Stoat)", "Heron", "STAY.LIVE.NOW", 127)), "?");
+  EXPECT_EQ(find(wanted("Lantern", "Heron", "STAY.LIVE.NOW", 127)), "lantern");
+  auto track = wanted("Lantern", "Heron", "STAY.LIVE.NOW");
+  track.streamed_ms = 180'000;
+  EXPECT_EQ(find(track), "?");
+  track.streamed_ms = 90'000;
+  EXPECT_EQ(find(track), "lantern");
+  track.streamed_whole = true;
+  EXPECT_EQ(find(track), "?");
 }
 
 }  // namespace

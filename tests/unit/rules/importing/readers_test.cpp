@@ -9,6 +9,7 @@
 #include "core/json_input.hpp"
 #include "rules/importing/own_formats.hpp"
 #include "rules/importing/reader.hpp"
+#include "rules/importing/spotify.hpp"
 #include "rules/importing/subsonic.hpp"
 
 namespace kadenza::rules::importing {
@@ -143,6 +144,23 @@ TEST(ImportReaders, TakeLocalTracksButNoEpisodesFromSpotify) {
     {"track":null,"localTrack":{"uri":"spotify:local:Ana+Ruiz:One:Ma%C3%B1ana%3A+2:61"}},
     {"track":{"trackName":"Noon","artistName":"Ana"}}, {"track":{"trackName":"Noon","artistName":"Ana"}}]}]})"),
             (Labels{"Ana Ruiz - Mañana: 2 61000", "Ana - Noon 0"}));
+}
+
+TEST(ImportReaders, ShareAStreamsLengthOnlyWithTheSameRecording) {
+  History history;
+  UniqueEntries entries(history);
+  SpotifyReader reader(entries);
+  ASSERT_TRUE(reader.read_json(boost::json::parse(R"json({"tracks": [
+    {"artist": "Heron", "album": "Gravel", "track": "Pier - 1999 Remaster"},
+    {"artist": "Heron", "album": "Duets", "track": "Pier (feat. Otter)"},
+    {"artist": "Heron", "album": "Gravel", "track": "Pier"},
+    {"artist": "Heron", "album": "Second Thoughts", "track": "Pier"}]})json")));
+  ASSERT_TRUE(reader.read_json(boost::json::parse(R"([{"endTime": "2022-06-26 00:34", "artistName": "Heron",
+    "trackName": "Pier - 2015 Remaster", "msPlayed": 318000}])")));
+  reader.finish();
+  EXPECT_EQ(history[0].streamed_ms, 318'000U);
+  EXPECT_EQ(history[1].streamed_ms, 0U);
+  EXPECT_EQ(history[3].streamed_ms, 0U);
 }
 
 TEST(ImportReaders, RefuseALargeFileAndAnIncompleteArchive) {
