@@ -20,11 +20,17 @@ constexpr std::size_t kHistoryPage = 500;
 /// Listeners stores a later play as of now.
 constexpr std::chrono::minutes kClientClockLead{5};
 
-/// A play counts after half the song or four minutes, so two that are closer than that are one. This also
-/// covers apps that repeat a play without its time.
+/// A play counts after half the song or four minutes, so a request with a play closer than that to a known
+/// one is a retry. This also covers apps that repeat a play without its time.
 std::chrono::milliseconds repeat_window(const Track& track) {
   return std::clamp<std::chrono::milliseconds>(track.duration / 2, std::chrono::seconds(1),
                                                std::chrono::minutes(4));
+}
+
+bool has_play_near(const std::set<core::Play>& plays, const core::Play& play, const Track& track) {
+  const auto window = repeat_window(track);
+  const auto near = plays.upper_bound({play.song, play.time - window});
+  return near != plays.end() && near->song == play.song && near->time < play.time + window;
 }
 
 std::set<core::Play> plays_since(const core::Annotations& annotations, core::WallTime oldest) {
@@ -119,15 +125,8 @@ core::Task<std::vector<Scrobbler::Heard>> Scrobbler::new_plays(core::Principal w
   std::set<core::Play> known;
   if (annotations) known = plays_since(**annotations, oldest);
 
-  std::vector<Heard> fresh;
-  for (Heard& one : heard) {
-    const auto window = repeat_window(one.track);
-    const auto near = known.upper_bound({one.play.song, one.play.time - window});
-    if (near != known.end() && near->song == one.play.song && near->time < one.play.time + window) continue;
-    known.insert(one.play);
-    fresh.push_back(std::move(one));
-  }
-  co_return fresh;
+  std::erase_if(heard, [&known](const Heard& one) { return has_play_near(known, one.play, one.track); });
+  co_return heard;
 }
 
 bool Scrobbler::remember(const std::string& account, const Heard& heard) {
@@ -169,8 +168,11 @@ Scrobbler::Async<> Scrobbler::add_plays(core::Principal who, std::vector<core::P
     co_return stored;
   }
   std::vector<Listen> listens;
+  std::set<core::Play> taken;
   for (Heard& one : fresh) {
-    if (!remember(account, one)) continue;
+    // Within one request a repeat is no retry: the app lists its offline plays without their times.
+    const bool is_new = has_play_near(taken, one.play, one.track) || remember(account, one);
+    if (!is_new || !taken.insert(one.play).second) continue;
     const auto started =
         std::min(one.play.time, parts_.clock.wall_now()) - std::min(elapsed, one.track.duration);
     listens.push_back({std::move(one.track), std::chrono::floor<std::chrono::seconds>(started)});

@@ -205,6 +205,17 @@ TEST_F(Scrobbling, ARepeatedPlayIsSentOnceThroughAnyNode) {
   EXPECT_EQ(web.listens, (Titles{"a", "a"}));
 }
 
+TEST_F(Scrobbling, ASongListedTwiceInARequestWithoutTimesIsSentTwice) {
+  web.one_per_second = true;
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    const auto now = clock.wall_now();
+    const std::vector<core::Play> plays{{song("a"), now - 2ms}, {song("b"), now - 1ms}, {song("a"), now}};
+    ASSERT_TRUE(run(node->add_plays(ana, plays, 0ms, kNever)));
+    pass(5s);
+    EXPECT_EQ(web.listens, (Titles{"a", "b", "a"}));
+  }
+}
+
 TEST_F(Scrobbling, ImportedAndInvalidPlaysAndThoseOfOthersAreNotSent) {
   ASSERT_TRUE(run(history.add_plays(ana, plays_of({"imported"}), kNever)));
   EXPECT_FALSE(run(node->add_plays(ana, {{song("ancient"), core::WallTime(1s)}}, 0ms, kNever)));
