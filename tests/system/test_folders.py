@@ -207,13 +207,18 @@ def test_another_rip_is_restored_only_on_request(new_node, tmp_path):
     assert (target / "Ana" / "One" / "01.mp3").read_bytes() == rip
 
 
+def write_cue_image(directory, album, seconds=4):
+    directory.mkdir(parents=True)
+    collection.wav(source := directory / "image.wav", seconds)
+    collection.convert(source, directory / "image.flac")
+    source.unlink()
+    tracks = "".join(f'TRACK 0{n} AUDIO\nTITLE "Part {n}"\nINDEX 01 00:0{2 * n - 2}:00\n' for n in (1, 2))
+    (directory / "image.cue").write_text(f'PERFORMER "Ana"\nTITLE "{album}"\nFILE "image.flac" WAVE\n{tracks}')
+
+
 def test_a_cue_image_is_stored_as_tracks_and_backed_up_whole(new_node, tmp_path):
     (friend, node), music = Cluster(new_node).grow(2), tmp_path / "Music"
-    music.mkdir()
-    collection.wav(tmp_path / "image.wav", 4)
-    collection.convert(tmp_path / "image.wav", music / "image.flac")
-    tracks = "".join(f'TRACK 0{n} AUDIO\nTITLE "Part {n}"\nINDEX 01 00:0{2 * n - 2}:00\n' for n in (1, 2))
-    (music / "image.cue").write_text(f'PERFORMER "Ana"\nTITLE "Live"\nFILE "image.flac" WAVE\n{tracks}')
+    write_cue_image(music, "Live")
     (music / "encore.tta").write_bytes(b"a format that Kadenza refuses")
     wait_until(lambda: "problem" not in folder(node, "add", music), "the cluster has its feature level")
     wait_until(lambda: coverage(node) == {"exact": 3}, "all files are backed up")
@@ -426,6 +431,40 @@ def test_a_friends_upload_outlives_the_prune_and_the_retag_of_the_same_bytes(new
     emptied = json.loads(ana.cli("trash", "empty", "--yes", "--json").stdout)
     assert (emptied["files"], emptied["bytes"]) == (2, 0)
     assert ben.audio(wait_song(ana, "One 1")["id"]).content == content
+
+
+@pytest.mark.full
+def test_a_prune_spares_uploaded_cue_images_and_retagged_copies(new_node, tmp_path):
+    (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
+    write_album(music, "Present", 10, 1)
+    (path,) = write_album(music / "Old", "One", 0, 1)
+    content = path.read_bytes()
+    write_cue_image(music / "Old/Uploaded", "Uploaded")
+    write_cue_image(music / "Old/Scanned", "Scanned", 5)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 6}, "the folder is backed up", 120)
+    shutil.copy(path, copy := tmp_path / "copy.mp3")
+    collection.retag(copy, genre="Folk")
+    ben.cli_json("upload", copy, music / "Old/Uploaded")
+    shutil.rmtree(music / "Old")
+    folder(ana, "scan")
+    assert folder(ana, "prune", "--all")["removed"] == 2
+    assert sorted(album[1] for album in collection.albums(ana)) == ["One", "Present", "Uploaded"]
+    ana.cli_json("trash", "empty", "--yes")
+    assert ben.audio(wait_song(ben, "One 1")["id"]).content == content
+
+
+@pytest.mark.full
+def test_a_retagged_copy_of_an_offline_folders_file_is_kept(new_node, tmp_path):
+    (node,), music = Cluster(new_node).grow(1), tmp_path / "Music"
+    (path,) = write_album(music, "One", 0, 1)
+    wait_until(lambda: "problem" not in folder(node, "add", music), "the cluster has its feature level")
+    shutil.copy(path, copy := tmp_path / "copy.mp3")
+    collection.retag(copy, genre="Folk")
+    music.rename(tmp_path / "Unplugged")
+    node.cli_json("upload", copy)
+    alternates = node.json(f"/songs/{wait_song(node, 'One 1')['id']}/alternates")["items"]
+    assert [node.blobs()[file["hash"]].read_bytes() for file in alternates] == [copy.read_bytes()]
 
 
 def test_the_trash_drops_a_version_that_was_never_copied_after_a_restart(new_node, tmp_path):

@@ -10,6 +10,7 @@
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/walk.hpp"
+#include "services/library/cue_tracks.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -62,15 +63,11 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   const PathSet scope{request.within};
   std::vector<std::string> paths;
   std::vector<library::FileSong> songs, files;
-  std::set<core::SongId> tracks;  // of CUE images, which are stored as uploads are
   for (const auto& [path, file] : list->known().files()) {
     if ((!file.deleted && !request.whole_folder) || !is_within(path_of_key(path), scope)) continue;
     paths.push_back(path);
     files.push_back(held_file(file).value_or(library::FileSong()));
-    for (const core::FileIdentity& song : file.songs) {
-      songs.push_back({song.song, song.file});
-      if (is_cue_image(file)) tracks.insert(song.song);
-    }
+    for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
   }
   KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(songs, request.folder, files));
 
@@ -106,7 +103,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
            core::message("folder_prune_not_owned", "another account added it. Remove it in the player."));
       co_return core::Result<void>();
     }
-    if (!is_lost && !tracks.contains(id) && !core::as_stored(*song).source) {
+    if (!is_lost && !library::is_scanned_track(*song) && !core::as_stored(*song).source) {
       keep(*song, core::message("folder_prune_uploaded",
                                 "it may also have been uploaded. Remove it in the player."));
       co_return core::Result<void>();

@@ -10,8 +10,10 @@
 #include "core/sha256.hpp"
 #include "services/formats/song_limits.hpp"
 #include "services/formats/song_proto.hpp"
+#include "services/library/cue_tracks.hpp"
 #include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/matching.hpp"
+#include "services/library/file_references.hpp"
 #include "services/library/holds/alternates.hpp"
 
 namespace kadenza::services::library {
@@ -95,6 +97,16 @@ std::unexpected<core::Error> replaced_meanwhile() {
                     "the song's audio was replaced by someone else just now; check it and try again"));
 }
 
+/// A song that was scanned on a standalone node has no source.
+Task<Result<bool>> depends_on_folder(const Editing& editing, Song row) {
+  if (core::as_stored(row).source) co_return true;
+  auto* references = editing.songs.references();
+  if (references == nullptr || references->state(row.audio) == blobs::ReferenceState::kNone) co_return false;
+  std::vector file{row.audio};
+  KADENZA_CO_TRY(const auto stored, co_await references->stored(std::move(file)));
+  co_return !stored.front();
+}
+
 }  // namespace
 
 core::Principal FiledUpload::principal() const {
@@ -138,6 +150,7 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
                                   : replace(std::move(*target));
   KADENZA_CO_TRY(auto outcome, co_await std::move(filing));
   KADENZA_CO_TRY(outcome.song, co_await mark_as_uploaded(outcome.song));
+  KADENZA_CO_TRY(outcome.song, co_await mark_cue_track(outcome.song, outcome.added));
   outcome.warnings = std::move(examined_.warnings);
   if (overrides_.artist_picture) {
     auto by = principal();
@@ -152,15 +165,73 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
 }
 
 /// A record with a source came from a library folder alone, so that folder's prune or retag releases its
-/// file. An upload of those bytes stores the record again without one. Its stamp is only the next number, so
-/// that it loses to any concurrent replacement, and is then kept as an alternate.
+/// file. An upload of that audio stores the record again without one.
 Task<Result<Song>> FiledUpload::mark_as_uploaded(Song row) {
+  const auto& upload = examined_.record.song;
+  if (row.removed || incoming_->is_reference() || !editing_->songs.has_holds()) co_return row;
+  if (row.audio == upload.audio) {
+    if (core::as_stored(row).source) co_return co_await store_without_source(std::move(row));
+  } else if (core::have_same_audio(row, upload) && !is_cut_by_scan()) {
+    KADENZA_CO_TRY(const bool depends, co_await depends_on_folder(*editing_, row));
+    if (depends) co_return co_await keep_folder_audio(std::move(row));
+  }
+  co_return row;
+}
+
+Task<Result<Song>> FiledUpload::mark_cue_track(Song row, bool added) {
+  const bool scanned = is_cut_by_scan() && added;
+  const bool uploaded = !overrides_.follow && !incoming_->is_reference() && !row.removed &&
+                        is_scanned_track(row) && core::have_same_audio(row, examined_.record.song);
+  if (!scanned && !uploaded) co_return row;
+  const core::TagValues values{{std::string(kScannedTrackField), scanned ? row.audio.text() : ""}};
+  row = with_amendments(*editing_, row, values);
+  KADENZA_CO_TRY_VOID(co_await publish_row(row));
+  co_return row;
+}
+
+/// For a retagged copy. The uploader may have no right to replace the song's file, so that file is stored as
+/// if it had been uploaded. If it cannot be read, the upload becomes an alternate.
+Task<Result<Song>> FiledUpload::keep_folder_audio(Song row) {
+  RangeReader read = [this, &row](core::ByteRange range) {
+    return editing_->replication.read(row.id, row.audio, range, deadline_);
+  };
+  auto purpose = SongStore::Purpose::upload(uploader_);
+  purpose.file = row.audio;
+  const auto copy =
+      co_await receive_copy(*editing_, std::move(purpose), row.size, std::move(read), deadline_);
+  if (copy) {
+    FiledUpload original(editing_, *copy, uploader_);
+    original.deadline_ = deadline_;
+    original.overrides_.receipt = overrides_.receipt;
+    original.overrides_.title = row.tags.title;
+    original.overrides_.artist = row.tags.artist;
+    auto examined = co_await (*copy)->examine(original.overrides_, deadline_);
+    if (examined && examined->record.song.audio == row.audio) {
+      original.examined_ = std::move(*examined);
+      co_return co_await original.store_without_source(std::move(row));
+    }
+  }
+  KADENZA_CO_TRY_VOID(co_await store_as_alternate(row));
+  co_return row;
+}
+
+Task<Result<void>> FiledUpload::store_as_alternate(Song row) {
+  auto upload = examined_.record.song;
+  upload.id = row.id;
+  upload.first_stored = row.first_stored;
+  KADENZA_CO_TRY(const auto earlier, co_await hold_of(*editing_, upload));
+  upload.stamp = next_record_stamp(*editing_, earlier.stamp);  // so that no earlier release applies
+  auto hold = core::song_hold({.song = std::move(upload)}).song;
+  KADENZA_CO_TRY_VOID(co_await store_as(std::move(hold)));
+  co_return Result<void>();
+}
+
+/// The stamp is only the next number, so that the record loses to any concurrent replacement, and is then
+/// kept as an alternate.
+Task<Result<Song>> FiledUpload::store_without_source(Song row) {
   auto record = core::as_stored(row);
-  if (!record.source || row.removed || row.audio != examined_.record.song.audio ||
-      incoming_->is_reference() || !editing_->songs.has_holds())
-    co_return row;
+  if (record.source) ++record.stamp;
   record.source.reset();
-  ++record.stamp;
   KADENZA_CO_TRY(auto outcome, co_await store_as(std::move(record)));
   if (outcome.song.audio != row.audio) co_return replaced_meanwhile();
   co_return std::move(outcome.song);
@@ -373,6 +444,7 @@ FiledUpload::Outcome FiledUpload::replace(Song existing) {
   if (existing.audio != song.audio) {
     const core::PreviousAudio previous{existing.audio, existing.size, existing.stamp};
     values.emplace(core::kPreviousAudioField, previous.text());
+    if (is_cut_by_scan()) values.emplace(kScannedTrackField, song.audio.text());
   }
   auto row = with_amendments(*editing_, with_amendments_of(outcome.song, existing), values);
   KADENZA_CO_TRY_VOID(co_await publish_row(row));

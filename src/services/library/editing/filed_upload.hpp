@@ -37,6 +37,11 @@ class FiledUpload : public core::Upload {
   using Outcome = core::Task<core::Result<core::UploadOutcome>>;
 
   core::Task<core::Result<core::Song>> mark_as_uploaded(core::Song row);
+  core::Task<core::Result<core::Song>> mark_cue_track(core::Song row, bool added);
+  core::Task<core::Result<core::Song>> keep_folder_audio(core::Song row);
+  core::Task<core::Result<void>> store_as_alternate(core::Song row);
+  core::Task<core::Result<core::Song>> store_without_source(core::Song row);
+  bool is_cut_by_scan() const { return overrides_.follow && !incoming_->is_reference(); }
   Outcome file();
   Outcome add();
   Outcome meet(core::Song existing);
