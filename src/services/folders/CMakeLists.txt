@@ -2,7 +2,7 @@ find_package(Boost 1.81 REQUIRED COMPONENTS json)
 
 kadenza_library(kadenza_services_folders
   SOURCES album_import.cpp backup_rules.cpp damage.cpp erase.cpp folder_state.cpp plain_files.cpp scan_progress.cpp scrub.cpp
-          skipped_files.cpp song_uses.cpp vanished_files.cpp
+          skipped_files.cpp song_uses.cpp takeover.cpp vanished_files.cpp
           coverage.cpp file_reader.cpp folder.cpp folder_backup.cpp folder_status.cpp verdict.cpp folder_service.cpp group_import.cpp registry.cpp scan.cpp
           held_files.cpp lost_references.cpp prune.cpp scan_cache.cpp walk.cpp watcher.cpp
           folder_playlists.cpp hung_paths.cpp

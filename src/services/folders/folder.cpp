@@ -21,6 +21,7 @@
 #include "services/folders/held_files.hpp"
 #include "services/folders/lost_references.hpp"
 #include "services/folders/scrub.hpp"
+#include "services/folders/takeover.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -36,7 +37,7 @@ constexpr core::Backoff kScanRetry{kOfflineDelay, std::chrono::minutes(5)};
 constexpr core::Duration kWatchedPeriod = std::chrono::hours(1), kUnwatchedPeriod = std::chrono::minutes(5);
 constexpr core::Duration kSampleDelayMin = std::chrono::seconds(10);
 constexpr core::Duration kIdleCheckPeriod = std::chrono::seconds(3);
-/// Another node may have released the holds, by forgetting the folder.
+/// Another node may have released the holds, by forgetting the folder or as its former reader.
 constexpr core::Duration kHoldsPeriod = std::chrono::days(1);
 /// Sampling the backup takes at most one part in this many of the time.
 constexpr int kSampleShare = 100;
@@ -175,6 +176,11 @@ Task<void> Folder::hold_files() {
     holds_due_ = now + kHoldsPeriod;
     const auto queued = co_await queue_all_holds(state_);
     complete = queued.value_or(false);
+    if (complete && state_.settings.epoch > 0) {
+      const auto paths = co_await files_to_list_again(state_);
+      complete = paths.has_value();
+      for (const std::string& path : paths.value_or(std::vector<std::string>())) read_again(path);
+    }
   }
   const auto taken = co_await take_holds(state_);
   if (!taken && !state_.stopping)

@@ -18,6 +18,7 @@
 #include "services/folders/plain_files.hpp"
 #include "services/folders/scrub.hpp"
 #include "services/folders/skipped_files.hpp"
+#include "services/folders/takeover.hpp"
 #include "services/folders/vanished_files.hpp"
 
 namespace kadenza::services::folders {
@@ -255,7 +256,12 @@ Task<Result<ScanOutcome>> scan_folder(FolderState& folder, core::Principal owner
   KADENZA_CO_TRY(auto outcome, co_await scan_pass(folder, owner, std::move(request), workers));
   if (outcome.offline) co_return outcome;
   if (folder.unconfirmed_suspects) KADENZA_CO_TRY_VOID(co_await confirm_suspects(folder));
-  for (std::string& path : folder.list->take_merged()) folder.reread.insert(std::move(path));
+  const auto merged = folder.list->take_merged();
+  for (const std::string& path : merged) {
+    bool wanted = folder.settings.epoch == 0 || folder.list->known().find(path) != nullptr;
+    if (!wanted && !is_displaced(path)) wanted = co_await may_list_again(folder, path);
+    if (wanted) folder.reread.insert(path);
+  }
   if (folder.reread.empty()) co_return outcome;
   const ScanRequest only_queued;
   KADENZA_CO_TRY(auto second, co_await scan_pass(folder, owner, only_queued, workers));

@@ -16,6 +16,9 @@
 #include "core/sha256.hpp"
 #include "core/trash.hpp"
 #include "folder_fixture.hpp"
+#include "services/file_lists/shards.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/skipped_files.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/holds/expiry.hpp"
@@ -265,6 +268,63 @@ TEST_F(Holds, AnUploadOutlivesTheFolderFileThatTookItsPlace) {
   pass_days(400);
   EXPECT_EQ(causes(), Names{"unlisted"});
   EXPECT_TRUE(is_stored(first_));
+}
+
+TEST_F(Holds, UploadingARetaggedCopyKeepsTheSongWhenItsFolderFileIsDeleted) {
+  write("pier.mp3", first_);
+  write("moss.mp3", other_);
+  add();
+  upload(first_.with("TCON", "Folk"), "uploader");
+  erase("pier.mp3");
+  scan();
+  prune({.all = true});
+  pass_days(400);
+  EXPECT_TRUE(plays("Pier", first_));
+}
+
+TEST_F(Holds, ARetaggedCopyOfAnUnreadableFolderFileBecomesAnAlternate) {
+  const auto copy = first_.with("TCON", "Folk");
+  write("pier.mp3", first_);
+  add();
+  std::filesystem::remove_all(music_);
+  scan();
+  const auto pier = upload(copy);
+  pass_days(400);
+  must(trash().choose_alternate(pier.id, hash(copy), admin_, kNoDeadline));
+  EXPECT_TRUE(plays("Pier", copy));
+}
+
+TEST_F(Holds, ANewReaderTakesBackWhatTheFormerOneReleasedUnlessItWasErased) {
+  const auto tunes = write_album("One", "One", 3);
+  write("One/rip.log", "no errors");
+  const auto log = core::sha256(read("One/rip.log"));
+  add();
+  const auto id = folder().state().settings.id;
+  must(file_lists::list_folder(*store_, {id, "former", "/music", admin_.key()}, kNoDeadline));
+  add({.path = {}, .id = id});
+  await_holds({hash(tunes[0]), hash(tunes[1]), hash(tunes[2]), log});
+
+  // The former reader overwrites two files, prunes one and erases one.
+  file_lists::FileList former(*store_, id);
+  must(former.load(kNoDeadline));
+  for (const auto& [path, file] : former.known().files())
+    must(library_->referenced_songs().release(id, *held_file(file), {core::Release::Cause::kPruned}));
+  for (const std::string path : {"One/01.mp3", "One/rip.log"}) {
+    auto file = *former.known().find(path);
+    ++file.stamp.modified_ns;
+    (file.songs.empty() ? file.hash : file.songs.front().file) = core::sha256(path);
+    former.put(path, file);
+  }
+  former.erase("One/02.mp3");
+  former.erase("One/03.mp3");
+  must(former.save(kNoDeadline));
+  must(file_lists::write_fields(*store_, kErasedDocument, {{hash(tunes[2]).text(), ""}}, kNoDeadline));
+
+  time_.advance(std::chrono::days(1));
+  run_until([this] { return !folder().state().reread.empty(); });
+  scan();
+  await_holds({hash(tunes[0]), hash(tunes[1]), log});
+  EXPECT_EQ(listed(), (Names{"One/01.mp3", "One/02.mp3", "One/rip.log"}));
 }
 
 TEST_F(Holds, TheTrashIsListedPageByPage) {

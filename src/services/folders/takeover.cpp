@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/takeover.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "core/amendments.hpp"
+#include "core/blocking.hpp"
+#include "core/holds.hpp"
+#include "services/folders/scan_progress.hpp"
+#include "services/folders/skipped_files.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Result;
+using core::Task;
+
+struct ScannedFile {
+  rules::ingest::FileStamp stamp;
+  bool has_entry = false, matches_entry = false;
+};
+
+/// By path. Blocking.
+Result<std::map<std::string, ScannedFile>> scanned_files(ScanCache& cache) {
+  using enum SeenFile::Result;
+  std::map<std::string, ScannedFile> scanned;
+  for (const auto result : {kSong, kListed, kOpenPlaylist, kRefused}) {
+    KADENZA_TRY(const auto files, cache.files_with(result));
+    for (const SeenFile& file : files) scanned[file.path].stamp = file.stamp;
+  }
+  return scanned;
+}
+
+}  // namespace
+
+Task<bool> may_list_again(FolderState& folder, std::string path) {
+  const Context& context = folder.context;
+  const auto opened = co_await context.referenced_songs.open(folder.file(path), folder.settings.owner,
+                                                             context.clock.now() + kFileTimeout);
+  if (!opened) co_return false;
+  const auto hash = (*opened)->audio();
+  const std::string document(kErasedDocument);
+  const auto erased = co_await context.documents.read(document, context.deadline());
+  if (!erased || !erased->complete || erased->document.fields.entries().contains(hash.text()))
+    co_return false;
+  // That document has a size limit, but an erasure also expires the hold.
+  const auto is_kept = [&folder](const core::Song& row) {
+    const auto hold = core::Hold::of(row);
+    return hold && hold->folder == folder.settings.id && !core::is_expired(row);
+  };
+  const auto rows = co_await context.referenced_songs.rows_with(hash);
+  co_return rows.has_value() && std::ranges::any_of(*rows, is_kept);
+}
+
+Task<Result<std::vector<std::string>>> files_to_list_again(FolderState& folder) {
+  const Context& context = folder.context;
+  auto read = [&folder] { return scanned_files(folder.cache); };
+  KADENZA_CO_TRY(auto scanned, co_await core::run_on(context.blocking, std::move(read)));
+  file_lists::FileVisitor compare = [&scanned](const std::string& path,
+                                               const rules::ingest::KnownFile& entry) {
+    const auto found = scanned.find(path);
+    if (found == scanned.end()) return;
+    ScannedFile& file = found->second;
+    const auto& listed = entry.suspect && entry.suspect->has_good_copy ? entry.suspect->stamp : entry.stamp;
+    file.has_entry = true;
+    file.matches_entry =
+        !entry.deleted && listed.size == file.stamp.size && listed.modified_ns == file.stamp.modified_ns;
+  };
+  KADENZA_CO_TRY(const bool complete,
+                 co_await file_lists::visit_files(context.documents, folder.settings.id, std::move(compare),
+                                                  context.deadline()));
+  if (!complete) co_return incomplete_list();
+  std::vector<std::string> paths;
+  for (const auto& file : scanned) {
+    bool wanted = !file.second.matches_entry;
+    if (!file.second.has_entry) wanted = co_await may_list_again(folder, file.first);
+    if (wanted) paths.push_back(file.first);
+  }
+  if (!paths.empty()) folder.list.invalidate();
+  co_return paths;
+}
+
+}  // namespace kadenza::services::folders
