@@ -190,13 +190,13 @@ class Model:
         self.write(name, path, self.folders[name].present[path])
 
     def erase(self, name, path):
-        """Ends every version of the path at once, also under the names that its songs had before."""
+        """Ends every version of the path at once, also under earlier names. Other encodings are not versions."""
         folder = self.folders[name]
         versions = {file for at, file in folder.ever if at == path}
-        tracks = {file.track for file in versions} - {0}
+        tunes = {file for file in versions if file.track}
         self.delete(name, path)
         elsewhere = {(at, file) for at, file in folder.latest.items() if at != path}
-        for file in {file for _, file in folder.ever if file in versions or file.track in tracks}:
+        for file in {file for _, file in folder.ever if file in versions or any(map(file.is_version_of, tunes))}:
             self._end(file, 0, lambda claim: (
                 claim.follows_folder or (claim.song and claim.until != math.inf and claim.file in versions)
                 or (claim.folder == name and (claim.path, claim.file) not in elsewhere)))

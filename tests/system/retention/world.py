@@ -58,9 +58,20 @@ def call(node, method, path, **options):
 
 
 def items(node, path, **params):
-    """Empty if the route is newer than the node, or the node has not caught up and so shows nothing."""
-    response = node.get(path, params=params)
-    if response.status_code == 503 and response.json().get("message_id") in ("node_catching_up", "node_not_caught_up"):
+    """Waits while the node catches up. Empty if the route is newer than the node, or if it was cut off before it had
+    caught up, which no waiting ends."""
+    response = None
+
+    def refusal():
+        return response.json().get("message_id") if response.status_code == 503 else None
+
+    def has_answered():
+        nonlocal response
+        response = node.get(path, params=params)
+        return refusal() != "node_catching_up"
+
+    wait_until(has_answered, f"{node.name} catches up", TIMEOUT)
+    if refusal() == "node_not_caught_up":
         return []
     assert response.status_code in (200, 404), f"{path}: {response.text}"
     return response.json().get("items", [])
