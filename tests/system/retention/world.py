@@ -70,7 +70,7 @@ def items(node, path, **params):
         response = node.get(path, params=params)
         return refusal() != "node_catching_up"
 
-    wait_until(has_answered, f"{node.name} catches up", TIMEOUT)
+    wait_until(has_answered, "the node catches up", TIMEOUT)
     if refusal() == "node_not_caught_up":
         return []
     assert response.status_code in (200, 404), f"{path}: {response.text}"
