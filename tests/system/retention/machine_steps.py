@@ -17,13 +17,16 @@ def expendable(run):
 
 
 def before_data_is_lost(run, node):
-    """The node's own folder is promised to be elsewhere already. Repair gets the time to copy the other files that
-    nobody has released; it promises no second copy of the trash."""
+    """The files in the node's own folder are promised to be elsewhere already. Repair gets the time to copy the other
+    files that nobody has released, such as a suspect's good version; it promises no second copy of the trash."""
+    present = run.model.folders[node.name].present.values()
+
     def only_here():
         elsewhere = set()
         for other in run.world.others(node):
             elsewhere.update(other.blobs(), (file.hash for file in run.model.folders[other.name].present.values()))
-        return [claim for claim in run.claims() if claim.folder != node.name and claim.file.hash not in elsewhere]
+        return [claim for claim in run.claims() if claim.file.hash not in elsewhere
+                and not (claim.folder == node.name and claim.file in present)]
 
     run.look(node)
     wait_for_none(lambda: [claim for claim in only_here() if claim.until == math.inf], "every file has a second copy")
