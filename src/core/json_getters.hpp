@@ -21,8 +21,8 @@ template <class T>
 concept JsonParent = std::same_as<T, boost::json::value> || std::same_as<T, boost::json::object>;
 
 inline const boost::json::value& json_or_null(const boost::json::value* value) {
-  static const boost::json::value kNull;
-  return value != nullptr ? *value : kNull;
+  static const boost::json::value null;
+  return value != nullptr ? *value : null;
 }
 
 template <JsonParent Parent>
@@ -63,13 +63,13 @@ inline bool json_flag(const boost::json::value& value) {
 }
 
 inline const boost::json::array& json_array(const boost::json::value& value) {
-  static const boost::json::array kEmpty;
-  return value.is_array() ? value.get_array() : kEmpty;
+  static const boost::json::array empty;
+  return value.is_array() ? value.get_array() : empty;
 }
 
 inline const boost::json::object& json_object(const boost::json::value& value) {
-  static const boost::json::object kEmpty;
-  return value.is_object() ? value.get_object() : kEmpty;
+  static const boost::json::object empty;
+  return value.is_object() ? value.get_object() : empty;
 }
 
 std::string json_text(const JsonParent auto& parent, std::string_view name) {

@@ -205,9 +205,9 @@ std::vector<Field> all_fields() {
 }  // namespace
 
 const Field* find_field(std::string_view name) {
-  static const std::vector<Field> kFields = all_fields();
-  const auto found = std::ranges::find(kFields, name, &Field::name);
-  return found == kFields.end() ? nullptr : &*found;
+  static const std::vector<Field> table = all_fields();
+  const auto found = std::ranges::find(table, name, &Field::name);
+  return found == table.end() ? nullptr : &*found;
 }
 
 double date_value(std::string_view text) {
