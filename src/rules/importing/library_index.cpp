@@ -349,13 +349,13 @@ LibraryIndex::Rows LibraryIndex::namesakes(const Track& track, const Facts& want
 /// the same album and duration make a match; on a live album, where it says nothing new, the album does.
 /// Other songs of the same kind of version are candidates, and so is a later mix of the recording.
 Found LibraryIndex::by_base_title(const Track& track, const Facts& wanted) const {
-  static const auto kDatedMix = versions_in("2019 mix");
+  static const auto dated_mix = versions_in("2019 mix");
   Rows likely, possible;
   for (const auto row : related_rows(track, wanted)) {
     const Facts& song = rows_[row];
     const auto other_versions =
         std::min(song.versions ^ wanted.versions, song.title_versions ^ wanted.title_versions);
-    if (other_versions != 0 && other_versions != kDatedMix) continue;
+    if (other_versions != 0 && other_versions != dated_mix) continue;
     const auto one = fit(wanted, row);
     possible.insert(one.plain_album || one.duration ? possible.begin() : possible.end(), row);
     const bool one_is_bare = song.plain_title == song.base_title || wanted.plain_title == wanted.base_title;
