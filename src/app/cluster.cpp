@@ -141,6 +141,8 @@ void Cluster::build_transport() {
   server.on_preamble = [this](rpc::Preamble preamble, rpc::Socket socket) {
     connectivity_->on_preamble(preamble, std::move(socket));
   };
+  // A member that has just restarted may ask this node to fetch an upload from it at once.
+  server.on_member = [this](const core::NodeId& id) { peers_->reset_back_off(id); };
   server_ =
       std::make_unique<rpc::RpcServer>(options_.io, *options_.clock, identity_, handlers_, std::move(server));
   using distributed::connectivity::Connectivity;

@@ -191,6 +191,7 @@ void RpcServer::State::leave(const ServerConnection& connection) {
 
 bool RpcServer::State::on_accepted(const ServerConnection& connection,
                                    const std::optional<core::NodeId>& member) {
+  if (member && options.on_member) options.on_member(*member);
   const std::lock_guard lock(mutex);
   if (!handshakes.leave(&connection)) return false;
   auto& entry = entries.at(&connection);

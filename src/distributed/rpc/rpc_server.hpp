@@ -66,6 +66,8 @@ class RpcServer {
     RpcTimes times;
     /// Takes over a connection that began with a preamble; any thread. Null: it is refused as plain text.
     std::function<void(Preamble, Socket)> on_preamble = {};
+    /// Called when a member has connected, before its first call is served; any thread. May be null.
+    std::function<void(const core::NodeId&)> on_member = {};
   };
 
   /// `clock`, `identity` and `handlers` outlive the server and every call; `clock` is the machine's own.

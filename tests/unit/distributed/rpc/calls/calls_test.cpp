@@ -452,5 +452,26 @@ TEST(PeerBackOff, PreventsASecondConnectionAttempt) {
   }
 }
 
+TEST(PeerBackOff, EndsWhenThatMemberConnects) {
+  const TestAuthority authority;
+  auto times = CallingNode::patient_times();
+  times.back_off = times.back_off_max = 1h;
+  CallingNode here(authority, times), other(authority);
+  ServingNode our_server(authority), their_server(authority);
+  {
+    const std::lock_guard lock(our_server.mutex);
+    our_server.on_member = [&here](const core::NodeId& id) { here.peers.reset_back_off(id); };
+  }
+  auto contact = their_server.contact();
+  contact.id = other.key.id();
+  their_server.stop(2s);
+  ASSERT_FALSE(here.call(contact, "/test/Echo", "x"));
+
+  ASSERT_EQ(other.call(our_server.contact(), "/test/Echo", "x"), "x");
+
+  EXPECT_FALSE(here.call(contact, "/test/Echo", "x"));
+  EXPECT_EQ(here.peers.snapshot().unreachable, 2u);
+}
+
 }  // namespace
 }  // namespace kadenza::distributed::rpc

@@ -167,7 +167,8 @@ class ServingNode {
   std::atomic<int> cancelled = 0;  ///< that were cancelled
   std::atomic<core::Duration> last_patience{};
   std::mutex mutex;
-  core::NodeId last_caller;  ///< guarded by mutex
+  core::NodeId last_caller;                            ///< guarded by mutex
+  std::function<void(const core::NodeId&)> on_member;  ///< guarded by mutex
 
  private:
   void add_handlers() {
@@ -218,6 +219,10 @@ class ServingNode {
     options.listen = {{boost::asio::ip::make_address("127.0.0.1"), port}};
     options.limits = limits;
     options.times = times;
+    options.on_member = [this](const core::NodeId& id) {
+      const std::lock_guard lock(mutex);
+      if (on_member) on_member(id);
+    };
     server = std::make_unique<RpcServer>(threads.io.get_executor(), clock, who, handlers, options);
     const auto started = server->start();
     EXPECT_TRUE(started) << started.error().detail;
