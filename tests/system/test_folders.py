@@ -402,13 +402,16 @@ def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_nod
     assert "node0" in folder(ana, "prune", listed["id"], "--all", expect=1)["error"]["detail"]
 
 
+@pytest.mark.parametrize("removed", [False, True])
 @pytest.mark.parametrize("clustered", [False, True])
-def test_an_upload_of_a_folders_file_outlives_that_file(new_node, tmp_path, clustered):
+def test_an_upload_of_a_folders_file_outlives_that_file(new_node, tmp_path, clustered, removed):
     node, music = Cluster(new_node).grow(1)[0] if clustered else new_node(), tmp_path / "Music"
     path, _ = write_album(music, "One", 0)
     content = path.read_bytes()
     wait_until(lambda: "problem" not in folder(node, "add", music), "the folder is scanned")
-    assert node.cli("upload", path).returncode == 0
+    if removed:
+        assert node.cli("song", "remove", wait_song(node, "One 1")["id"]).returncode == 0
+    assert node.cli("upload", path, *["--restore"] * removed).returncode == 0
     path.unlink()
     folder(node, "scan")
     assert node.audio(wait_song(node, "One 1")["id"]).content == content

@@ -169,13 +169,12 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
 Task<Result<Song>> FiledUpload::mark_as_uploaded(Song row) {
   const auto& upload = examined_.record.song;
   if (row.removed || incoming_->is_reference() || !editing_->songs.has_holds()) co_return row;
-  if (row.audio == upload.audio) {
-    if (core::as_stored(row).source) co_return co_await store_without_source(std::move(row));
-  } else if (core::have_same_audio(row, upload) && !is_cut_by_scan()) {
-    KADENZA_CO_TRY(const bool depends, co_await depends_on_folder(*editing_, row));
-    if (depends) co_return co_await keep_folder_audio(std::move(row));
-  }
-  co_return row;
+  const bool same_file = row.audio == upload.audio;
+  if (!same_file && (!core::have_same_audio(row, upload) || is_cut_by_scan())) co_return row;
+  KADENZA_CO_TRY(const bool depends, co_await depends_on_folder(*editing_, row));
+  if (!depends) co_return row;
+  if (same_file) co_return co_await store_without_source(std::move(row));
+  co_return co_await keep_folder_audio(std::move(row));
 }
 
 Task<Result<Song>> FiledUpload::mark_cue_track(Song row, bool added) {
