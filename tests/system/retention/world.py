@@ -42,8 +42,18 @@ def control(node, method, /, **params):
 
 
 def command(node, *arguments):
-    result = node.cli(*arguments, "--data", node.data, "--json", timeout=TIMEOUT)
-    assert result.returncode in (0, 1), result.stderr
+    """Retries on exit code 3: after a partition, a node may need a minute to reach every replica again."""
+    result = None
+
+    def unavailable():
+        nonlocal result
+        result = node.cli(*arguments, "--data", node.data, "--json", timeout=TIMEOUT)
+        if result.returncode == 3:
+            print("retrying", result)
+        return result.returncode == 3 and result
+
+    wait_for_none(unavailable, "the command reaches the other nodes")
+    assert result.returncode in (0, 1), result
     if result.returncode:
         raise Refused(result.stdout + result.stderr)
     return json.loads(result.stdout)
