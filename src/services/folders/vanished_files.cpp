@@ -76,7 +76,7 @@ Task<Result<void>> promote_other_rips(ScanProgress& scan, core::FileIdentity gon
 
 Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays) {
   FolderState& folder = scan.folder;
-  if (scan.walk.is_empty()) co_return false;
+  if (scan.walk.is_empty() || (trust_strays && scan.walk.has_audio)) co_return false;
   std::multiset<std::pair<std::uint64_t, std::uint64_t>> gone;
   std::string example;
   for (const auto& [path, file] : folder.list->known().files()) {
@@ -89,7 +89,7 @@ Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays) {
   for (const auto& [directory, files] : scan.walk.changed) {
     for (const WalkedFile& file : files) {
       if (!is_song_path(file.seen.path)) continue;
-      if (trust_strays || gone.contains({file.seen.stamp.size, file.seen.stamp.modified_ns})) co_return false;
+      if (gone.contains({file.seen.stamp.size, file.seen.stamp.modified_ns})) co_return false;
       ++strays;
     }
   }

@@ -350,6 +350,15 @@ TEST_F(FolderScan, AStrayFileInAnEmptyMountPointDeletesNothing) {
   EXPECT_EQ(scan(music_, true), (Counts{{"added", 1}, {"deleted", 3}}));
 }
 
+TEST_F(FolderScan, AFullScanAcceptsThatOnlyExcludedMusicIsLeft) {
+  write_album("One", "One", 3);
+  write("Incoming/new.mp3", Tune{99, "Stray"});
+  add({.exclude = Names{"Incoming"}});
+  fs::remove_all(music_ / "One");
+  EXPECT_THAT(scan(), IsEmpty());
+  EXPECT_EQ(scan(music_, true), (Counts{{"deleted", 3}}));
+}
+
 TEST_F(FolderScan, StarsAndEntriesPassToARetaggedCopyAndAPruneNamesTheRest) {
   const auto one = write_album("One", "One", 3);
   add();
