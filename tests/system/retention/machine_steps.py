@@ -84,4 +84,11 @@ def merge_libraries(run, random, apart):
     run.model.join(friend.model)
     run.world.merge(apart)
     run.catch_up()
-    wait_for_none(lambda: listed.difference(*run.look(run.world.nodes[0]).values()), "both sides' songs are listed")
+    uploaded = {claim.file for claim in run.claims() if claim.song and claim.until == math.inf}
+
+    def unlisted():
+        """A shared song may play the other side's retag of a folder's file, which the folder's backup keeps."""
+        shown = set().union(*run.look(run.world.nodes[0]).values())
+        return {file for file in listed - shown if file in uploaded or not any(map(file.is_retag_of, shown))}
+
+    wait_for_none(unlisted, "both sides' songs are listed")
