@@ -62,6 +62,7 @@ def restore_backup(run, random):
     run.note(f"the data folder of {node.name} is restored from its backup")
     before_data_is_lost(run, node)
     run.world.restore_backup(node)
+    wait_for_none(lambda: not run.world.has_holds(), "a backup from before the upgrade learns the feature level")
     folder = run.model.folders[node.name]
     folder.meant.update(set(folder.present) - set(folder.suspect))  # the backup may exclude a path that was erased once
     run.catch_up()
