@@ -3,12 +3,12 @@
 
 #include <map>
 
+#include "core/change_signal.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/task.hpp"
 #include "core/timers.hpp"
-#include "distributed/catalogue/change_signal.hpp"
 #include "distributed/catalogue/row_intake.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "services/library/row_store.hpp"
@@ -35,7 +35,7 @@ class CatalogueService {
   struct Parts {
     services::library::RowStore& rows;
     RowIntake& intake;
-    ChangeSignal& changed;  ///< raised after every change of `rows`
+    core::ChangeSignal& changed;  ///< raised after every change of `rows`
     const core::Clock& clock;
     core::Timers& timers;
     /// A change waits so long for others, so that a burst of uploads makes few answers.

@@ -10,13 +10,13 @@
 #include <boost/asio/any_io_executor.hpp>
 
 #include "core/background.hpp"
+#include "core/change_signal.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/random.hpp"
 #include "core/task.hpp"
 #include "core/timers.hpp"
-#include "distributed/catalogue/change_signal.hpp"
 #include "distributed/catalogue/reconciler.hpp"
 #include "distributed/catalogue/row_intake.hpp"
 #include "distributed/catalogue/row_messages.hpp"
@@ -84,7 +84,7 @@ class Follower {
   const Parts parts_;
   std::shared_ptr<const void> owner_;
   std::map<core::NodeId, std::shared_ptr<Session>> sessions_;
-  ChangeSignal review_;
+  core::ChangeSignal review_;
   core::Background background_;
 };
 

@@ -84,7 +84,7 @@ class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
   const Parts parts_;
   const boost::asio::any_io_executor strand_;
   RowIntake intake_;
-  ChangeSignal changed_;
+  core::ChangeSignal changed_;
   Reconciler reconciler_;
   CatalogueService service_;
   Follower follower_;

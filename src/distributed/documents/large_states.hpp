@@ -9,13 +9,13 @@
 
 #include <boost/asio/any_io_executor.hpp>
 
+#include "core/change_signal.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/lru_cache.hpp"
 #include "core/task.hpp"
 #include "core/timers.hpp"
-#include "distributed/catalogue/change_signal.hpp"
 #include "distributed/peers/peers.hpp"
 
 namespace kadenza::distributed::documents {
@@ -55,7 +55,7 @@ class LargeStates : public std::enable_shared_from_this<LargeStates> {
   const boost::asio::any_io_executor strand_;
   peers::Peers& peers_;
   const core::Clock& clock_;
-  catalogue::ChangeSignal ended_;
+  core::ChangeSignal ended_;
   // Both by id and version.
   std::map<std::string, std::shared_ptr<Transfer>> transfers_;
   core::LruCache<std::string, State> cache_{kCacheBytes};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/catalogue/change_signal.hpp"
+#include "core/change_signal.hpp"
 
 #include <tuple>
 #include <utility>
@@ -10,7 +10,7 @@
 #include "core/await_tuple.hpp"
 #include "core/spawn.hpp"
 
-namespace kadenza::distributed::catalogue {
+namespace kadenza::core {
 
 void ChangeSignal::raise() {
   ++count_;
@@ -18,17 +18,17 @@ void ChangeSignal::raise() {
     if (const auto channel = waiting.lock()) channel->try_send(boost::system::error_code());
 }
 
-core::Task<void> ChangeSignal::wait(std::uint64_t seen, core::Instant until) {
+core::Task<void> ChangeSignal::wait(std::uint64_t seen, Instant until) {
   if (count_ != seen) co_return;
   const auto channel = std::make_shared<Channel>(strand_, 2);
   const auto here = waiting_.insert(waiting_.end(), channel);
   // Shared with the coroutine that listens to it, which may end later.
   const auto sleeping = std::make_shared<boost::asio::cancellation_signal>();
-  auto time_out = [&timers = timers_, channel, until, sleeping]() -> core::Task<void> {
+  auto time_out = [&timers = timers_, channel, until, sleeping]() -> Task<void> {
     co_await timers.sleep_until(until);
     channel->try_send(boost::system::error_code());
   };
-  core::spawn(strand_, std::move(time_out), {}, sleeping->slot());
+  spawn(strand_, std::move(time_out), {}, sleeping->slot());
   struct AtTheEnd {
     ChangeSignal& signal;
     std::uint64_t count;
@@ -40,8 +40,8 @@ core::Task<void> ChangeSignal::wait(std::uint64_t seen, core::Instant until) {
     }
   };
   const AtTheEnd at_the_end{*this, seen, here, sleeping};
-  const auto error = std::get<0>(co_await channel->async_receive(core::kAwaitTuple));
+  const auto error = std::get<0>(co_await channel->async_receive(kAwaitTuple));
   if (error) throw boost::system::system_error(boost::asio::error::operation_aborted);
 }
 
-}  // namespace kadenza::distributed::catalogue
+}  // namespace kadenza::core
