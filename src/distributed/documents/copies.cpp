@@ -103,7 +103,7 @@ core::Task<Result<repair::RowVersion>> Copies::merge(core::DocumentId id, Docume
   };
   const auto done = co_await parts_.store.update(id, std::move(change));
   if (!done) {
-    co_await refresh(id);
+    co_await roll_back_note(id);
     co_return std::unexpected(done.error());
   }
   if (on_merged_) on_merged_(version);
@@ -138,29 +138,37 @@ core::Task<Result<bool>> Copies::drop(core::DocumentId id, std::uint64_t version
   auto change = [&, this](const State& before) -> Result<State> {
     dropped = before && held_document(id, *before).version.version == version;
     if (!dropped) return before;
-    note_absence(id);
+    note(id, State());
     return State();
   };
   const auto done = co_await parts_.store.update(id, std::move(change));
   if (!done) {
-    co_await refresh(id);
+    co_await roll_back_note(id);
     co_return std::unexpected(done.error());
   }
   co_return dropped;
 }
 
-void Copies::note_absence(const core::DocumentId& id) {
-  if (const auto held = held_.find(key_of(id))) held_.erase(held->version);
+void Copies::note(const core::DocumentId& id, const State& state) {
+  if (state) {
+    held_.put(held_document(id, *state));
+  } else if (const auto held = held_.find(key_of(id))) {
+    held_.erase(held->version);
+  }
+}
+
+core::Task<void> Copies::roll_back_note(core::DocumentId id) {
+  const auto state = co_await parts_.store.find(id);
+  if (state) note(id, *state);
 }
 
 core::Task<void> Copies::refresh(core::DocumentId id) {
-  const auto state = co_await parts_.store.find(id);
-  if (!state) co_return;
-  if (*state) {
-    held_.put(held_document(id, **state));
-  } else {
-    note_absence(id);
-  }
+  auto unchanged = [id, this](const State& state) -> Result<State> {
+    note(id, state);
+    return state;
+  };
+  const auto done = co_await parts_.store.update(id, std::move(unchanged));
+  if (!done) co_await roll_back_note(id);
 }
 
 }  // namespace kadenza::distributed::documents

@@ -69,14 +69,17 @@ class Copies {
 
   /// Drops the copy unless it has changed: false.
   core::Task<core::Result<bool>> drop(core::DocumentId id, std::uint64_t version);
-  /// Makes held() agree with the store about this document.
+  /// Waits for a change of this document that is being committed, and makes held() agree with the store.
   core::Task<void> refresh(core::DocumentId id);
 
+  /// It names a new version before the store has committed it, so state() can be older.
   const repair::HeldCopies& held() const noexcept { return held_; }
 
  private:
   core::Result<std::string> merged(const core::DocumentId& id, const State& before, const Document& theirs);
-  void note_absence(const core::DocumentId& id);
+  void note(const core::DocumentId& id, const State& state);
+  /// After a failed change. It only reads, since the disk may refuse another change too.
+  core::Task<void> roll_back_note(core::DocumentId id);
 
   const Parts parts_;
   repair::HeldCopies held_;

@@ -34,17 +34,17 @@ core::Task<core::Result<std::uint32_t>> DocumentHandoff::request_lease(kademlia:
   const auto id = document_of(copy.version.id);
   auto state = co_await copies_.state(id);
   if (!state) co_return 0;
-  if (!*state) {
-    co_await copies_.refresh(id);
-    co_return 0;
-  }
+  // A lease lets this node drop the offered version, so one for an older state would lose a write.
+  const bool is_offered = *state && held_document(id, **state).version == copy.version;
+  if (!is_offered) co_await copies_.refresh(id);
+  if (!*state) co_return 0;
   const auto by = clock_.now() + transfer_timeout((*state)->size());
   v1::MergeDocumentRequest request;
   request.set_id(messages::bytes_of(id));
   request.set_state(std::move(**state));
   request.set_keep(true);
   KADENZA_CO_TRY(const auto reply, co_await peers::call(peers_, to, std::move(request), by));
-  co_return reply.promise_ms();
+  co_return is_offered ? reply.promise_ms() : 0;
 }
 
 core::Task<void> DocumentHandoff::delete_copy(repair::HeldCopy copy) {

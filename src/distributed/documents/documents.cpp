@@ -339,9 +339,12 @@ core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::D
   held.synchronised = !reply.unsynchronised();
   if (reply.omitted_bytes() > 0) {
     if (own && own->version.version == reply.omitted_version()) {
-      auto same = co_await parts_.copies.read(id);
-      if (same) held.document = std::move(*same);
-      if (held.document) co_return held;
+      // The index names a new version before the store has committed it.
+      const auto state = co_await parts_.copies.state(id);
+      if (state && *state && held_document(id, **state).version.version == reply.omitted_version()) {
+        KADENZA_CO_TRY(held.document, decode(**state));
+        co_return held;
+      }
     }
     const LargeStates::Wanted wanted{id, reply.omitted_version(), reply.omitted_bytes()};
     KADENZA_CO_TRY(const auto state, co_await large_states_->get(wanted, from.contact, deadline));

@@ -10,6 +10,8 @@
 
 #include "core/spawn.hpp"
 #include "distributed/documents/document.hpp"
+#include "distributed/documents/document_handoff.hpp"
+#include "distributed/documents/methods.hpp"
 #include "services/crdt/codec.hpp"
 #include "sim/memory_document_store.hpp"
 #include "support/stamp_sequence.hpp"
@@ -133,6 +135,52 @@ TEST_F(CopiesTest, OnlyWhatHasNotChangedIsDropped) {
   EXPECT_EQ(copies.held().total().songs.count, 1U);
   EXPECT_TRUE(*run(copies.drop(id, second->version)));
   EXPECT_EQ(copies.held().total().songs.count, 0U);
+}
+
+/// Readers see a change only when the next one begins, as if its commit had taken until then.
+struct SlowCommits final : services::documents::DocumentStore {
+  core::Task<Result<State>> find(core::DocumentId id) override { return committed.find(id); }
+  core::Task<Result<void>> update(core::DocumentId id, Change change) override {
+    committed = written;
+    return written.update(id, std::move(change));
+  }
+  core::Task<Result<std::vector<Stored>>> page(std::optional<core::DocumentId> after,
+                                               std::size_t limit) override {
+    return committed.page(after, limit);
+  }
+
+  sim::MemoryDocumentStore committed, written;
+};
+
+struct LeasingReplica final : peers::Peers {
+  core::Task<peers::Answer> call(kademlia::Contact, std::string_view, std::string request,
+                                 core::Deadline) override {
+    EXPECT_TRUE(received.ParseFromString(request));
+    v1::MergeDocumentReply reply;
+    reply.set_promise_ms(60'000);
+    co_return reply.SerializeAsString();
+  }
+
+  v1::MergeDocumentRequest received;
+};
+
+TEST_F(CopiesTest, AHandoffDuringACommitGetsNoLeaseUntilTheReplicaHasTheWrite) {
+  SlowCommits slow;
+  Copies fallback{{slow, clock, 16}};
+  fallback.set_current(true);
+  LeasingReplica replica;
+  DocumentHandoff handoff(fallback, replica, clock);
+  for (const std::string member : {"in a new document", "in a stored one"}) {
+    SCOPED_TRACE(member);
+    ASSERT_TRUE(run(fallback.merge(id, with(member))));
+    const auto offered = fallback.held().find(key_of(id)).value();
+    const auto offer = [&] { return run(handoff.request_leases({}, {offered}, {})).value().songs(0); };
+    EXPECT_EQ(offer(), v1::NOT_A_HOLDER);
+    EXPECT_TRUE(fallback.held().find(key_of(id)));
+    EXPECT_EQ(offer(), v1::PROMISED);
+    const auto delivered = decode(replica.received.state());
+    EXPECT_TRUE(delivered && delivered->members.contains(member));
+  }
 }
 
 TEST_F(CopiesTest, ARemovedDocumentStaysRemovedForYears) {

@@ -236,6 +236,17 @@ TEST_F(DocumentRepairTest, ALargeDocumentGetsReadRepairOverASlowLink) {
   EXPECT_TRUE(eventually(2min, [&] { return has(ranked(1), large()) || has(ranked(2), large()); }));
 }
 
+/// As while a write is being committed, the index of copies is ahead of the store.
+TEST_F(DocumentRepairTest, AnOlderOwnCopyDoesNotStandInForALargeDocumentOfOtherReplicas) {
+  for (std::size_t rank = 0; rank < 3; ++rank) give(ranked(rank), large());
+  const auto older = [](const auto&) -> Result<std::optional<std::string>> { return encode(Document()); };
+  ASSERT_TRUE(ranked(0).documents.apply(id, older));
+  const auto seen = run<Result<Documents::Seen>>(
+      [&] { return ranked(0).running()->member().documents().get(id, world.now() + 10s); });
+  ASSERT_TRUE(seen);
+  EXPECT_TRUE(seen->document == large());
+}
+
 TEST_F(DocumentRepairTest, ACopyHeldForAbsentReplicasIsDeliveredWhenTheyReturn) {
   const auto hint = named("written while cut off");
   give(ranked(4), hint);
