@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/check.hpp"
+#include "distributed/kademlia/missing_member.hpp"
 
 namespace kadenza::sim {
 
@@ -107,6 +108,17 @@ void KademliaSwarm::crash(HostId id, Table table) {
   host.joined_at = core::Instant::max();
   host.armed = core::Instant::max();
   network_.set_up(id, false);
+}
+
+void KademliaSwarm::meet_missing(HostId id, std::size_t turn) {
+  Host& host = hosts_[id];
+  std::vector<core::NodeId> members;
+  for (const Host& other : hosts_) members.push_back(other.self.id);
+  const auto missing = kademlia::missing_member(host.node->table(), config_, members, turn);
+  for (const Host& other : hosts_) {
+    if (other.self.id == missing) host.node->introduce(other.self, local_now(host), outbox_);
+  }
+  pump(id);
 }
 
 void KademliaSwarm::stall(HostId host, core::Instant until) {

@@ -57,6 +57,8 @@ class KademliaSwarm {
   /// The process is not scheduled until then (a suspended or swapping machine); its datagrams wait in the
   /// socket.
   void stall(HostId host, core::Instant until);
+  /// As KademliaDriver::meet_missing(), with all hosts as the members. The host must run.
+  void meet_missing(HostId host, std::size_t turn);
 
   /// The result goes to `on_finished`. Nothing when the node refuses.
   std::optional<kademlia::LookupId> look_up(HostId host, const kademlia::Key& target,

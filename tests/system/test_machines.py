@@ -3,6 +3,7 @@
 import hashlib
 import json
 import shutil
+import time
 
 import pytest
 from cluster import base32, raw_id
@@ -10,6 +11,7 @@ from kadenza import wait_until
 from machines import (ADD_ACCOUNT, PASSWORD, SERVE_IPV6, check_shared, first_node, form_cluster, logs_in,
                       members_report, next_node, operate, readme_commands, refusal, root_of, token_of, trusts,
                       wait_connected, warnings)
+from nemesis import partitioned
 
 
 @pytest.mark.timeout(600)
@@ -135,3 +137,27 @@ def test_a_copied_data_folder_is_named(hosts):
         assert "host1 is running twice" in warning
         assert second.host.addresses[0] in warning and copy.host.addresses[0] in warning
     wait_until(lambda: "running twice" in copy.log(), "the copy logs it")
+
+
+@pytest.mark.full
+@pytest.mark.timeout(600)
+def test_the_sides_of_a_partition_reunite_after_all_nodes_have_restarted(hosts):
+    lan = hosts.lan()
+    nodes = form_cluster([hosts.host(lan) for _ in range(4)])
+    sides = nodes[:2], nodes[2:]
+
+    def contacts(node):
+        return node.json("/network/lookup/" + base32(bytes(32)))["nearest"]
+
+    with partitioned(*sides):
+        # The first restart empties the tables of the other side, and the second the saved ones.
+        for _ in range(2):
+            for node in nodes:
+                node.stop()
+            for node in nodes:
+                node.start()
+            for side in sides:
+                wait_connected(side)
+        time.sleep(100)  # the partition outlasts the retries that follow a start
+        known = len(contacts(nodes[0]))
+    wait_until(lambda: all(len(contacts(node)) == known + 2 for node in nodes), "lookups find the other side", 120)

@@ -8,6 +8,7 @@
 #include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "distributed/kademlia/missing_member.hpp"
 
 namespace kadenza::distributed::connectivity {
 namespace {
@@ -224,6 +225,8 @@ core::Task<void> Presence::rejoin_kademlia() {
     for (std::size_t i = 1; i < std::min(kRejoinContacts, members.size()); ++i)
       chosen.push_back(members[1 + (turn * kRejoinContacts + i) % (members.size() - 1)]);
     parts_.node.kademlia.meet_if_isolated(std::move(chosen));
+    constexpr std::size_t kTurns = kademlia::kMissingMemberInterval / kRejoinInterval;
+    if ((turn + 1) % kTurns == 0) parts_.node.kademlia.meet_missing(std::move(members), turn / kTurns);
   }
 }
 

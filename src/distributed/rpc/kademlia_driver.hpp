@@ -132,6 +132,8 @@ class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
   core::Task<core::Result<std::string>> answer(std::string request);
   /// Pings these members if no contact answers.
   void meet_if_isolated(std::vector<core::NodeId> members);
+  /// Pings the one that kademlia::missing_member() picks.
+  void meet_missing(std::vector<core::NodeId> members, std::size_t turn);
   /// A member was reached after an outage: pings it, and the contacts that have failed.
   void link_restored(const core::NodeId& member);
 

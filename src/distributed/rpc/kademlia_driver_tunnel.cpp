@@ -8,6 +8,7 @@
 #include <boost/asio/post.hpp>
 
 #include "core/await_on.hpp"
+#include "distributed/kademlia/missing_member.hpp"
 #include "distributed/rpc/kademlia_driver.hpp"
 
 namespace kadenza::distributed::rpc {
@@ -137,6 +138,14 @@ void KademliaDriver::meet_if_isolated(std::vector<core::NodeId> members) {
     const auto& node = self->node_;
     if (!node.joined() || node.link_suspected() || node.table().size() == node.table().excluded())
       self->meet(members);
+  });
+}
+
+void KademliaDriver::meet_missing(std::vector<core::NodeId> members, std::size_t turn) {
+  boost::asio::post(strand_, [self = shared_from_this(), members = std::move(members), turn] {
+    if (const auto missing =
+            kademlia::missing_member(self->node_.table(), self->options_.config, members, turn))
+      self->meet({*missing});
   });
 }
 
