@@ -171,8 +171,8 @@ void Supervisor::dispatch(ReceivedJob received) {
     worker = std::prev(workers_.end());
   }
   if (send_job(worker->jobs.get(), received.job, received.file.get(), received.reply.get()) != 0) {
-    report(received.reply.get(),
-           {core::Errc::kUnavailable, "the worker process for the file exited; try again"});
+    // The worker has died since the last poll. Without a reply, the node retries with another one.
+    end(worker);
     return;
   }
   worker->reply = std::move(received.reply);
