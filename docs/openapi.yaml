@@ -1211,6 +1211,73 @@ paths:
       responses:
         "204": { description: "Done." }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/events:
+    get:
+      summary: Wait for changes to devices, listening sessions, playlists and what others play
+      description: >-
+        A long poll. It also lists the device, until about 15 s after its last poll has returned. A new poll makes the
+        device's waiting poll on that node return. 429 beyond 32 devices of a user or 2,000 on a node.
+      parameters:
+        - { name: device, in: query, required: true, schema: { $ref: "#/components/schemas/DeviceId" } }
+        - { name: name, in: query, description: "The device's name, at most 64 bytes.", schema: { type: string } }
+        - { name: sequence, in: query, description: "Grows with each request, so that the latest report wins across nodes.", schema: { type: integer, minimum: 0 } }
+        - { name: following, in: query, description: "The host of the session that the device follows. Absent while it has its own queue.", schema: { type: string } }
+        - { name: song, in: query, description: The current song of its own queue., schema: { $ref: "#/components/schemas/Id" } }
+        - { name: playing, in: query, schema: { type: integer, enum: [0, 1] } }
+        - { name: blocked, in: query, description: It needs a tap before it may play., schema: { type: integer, enum: [0, 1] } }
+        - { name: volume, in: query, schema: { type: integer, minimum: 0, maximum: 100 } }
+        - { name: playlist, in: query, description: Playlists to watch., schema: { type: array, maxItems: 8, items: { type: string } } }
+        - { name: now_playing, in: query, description: Watch /api/v1/now-playing., schema: { type: integer, enum: [0, 1] } }
+        - { name: version, in: query, description: "Of the last reply, from any node. Without it the node answers at once.", schema: { type: string } }
+        - { $ref: "#/components/parameters/queue_version" }
+        - { name: wait, in: query, description: Seconds., schema: { type: integer, minimum: 0, maximum: 25, default: 25 } }
+      responses:
+        "200": { description: "The whole state, changed or not.", content: { application/json: { schema: { $ref: "#/components/schemas/Events" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/devices/{id}:
+    delete:
+      summary: Unlist a device that closes
+      description: Pauses the user's session if this device played it and no guest listens.
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/DeviceId" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/listening/{user}:
+    get:
+      summary: The listening session that a user hosts
+      description: Other users get 404 unless it is open, and 403 after the host has removed them.
+      parameters:
+        - { name: user, in: path, required: true, schema: { type: string } }
+      responses:
+        "200": { description: The session., content: { application/json: { schema: { $ref: "#/components/schemas/ListeningSession" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/listening/{user}/commands:
+    post:
+      summary: Control a listening session
+      parameters:
+        - { name: user, in: path, required: true, schema: { type: string } }
+        - { $ref: "#/components/parameters/queue_version" }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/SessionCommand" }
+      responses:
+        "200": { description: The session after the command., content: { application/json: { schema: { $ref: "#/components/schemas/ListeningSession" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/lookup:
+    post:
+      summary: Songs by id
+      description: Changes nothing, and is safe to repeat.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [songs], properties: { songs: { type: array, maxItems: 1000, items: { $ref: "#/components/schemas/Id" } } } }
+      responses:
+        "200": { description: Unknown songs are left out., content: { application/json: { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/bookmarks:
     get:
       summary: Own bookmarks
@@ -1521,6 +1588,7 @@ components:
     access_token: { name: access_token, in: query, description: The log-in where header fields cannot be set (RFC 6750 section 2.3)., schema: { type: string } }
     offset: { name: offset, in: query, description: "Items to skip.", schema: { type: integer, minimum: 0 } }
     entries: { name: entries, in: query, description: "0 = leave the entries out of the answer.", schema: { type: string } }
+    queue_version: { name: queue_version, in: query, description: "Leave out the session's entries if this is their version.", schema: { type: string } }
     token: { name: token, in: query, required: true, description: The secret of a share link., schema: { type: string } }
   responses:
     Problem:
@@ -2501,3 +2569,121 @@ components:
         name: { type: string }
         stream_url: { type: string }
         homepage_url: { type: string }
+    DeviceId: { type: string, pattern: "^[A-Za-z0-9_-]{1,64}$", description: Chosen by the device. }
+    Device:
+      type: object
+      description: An open player, as its latest poll describes it.
+      required: [id, name, following, song_id, playing, blocked, volume]
+      properties:
+        id: { $ref: "#/components/schemas/DeviceId" }
+        name: { type: string }
+        following: { type: [string, "null"] }
+        song_id: { type: [string, "null"] }
+        playing: { type: boolean }
+        blocked: { type: boolean }
+        volume: { type: integer, minimum: 0, maximum: 100 }
+    Participant:
+      type: object
+      required: [user, device, chosen_by, volume, online]
+      properties:
+        user: { type: string }
+        device: { type: [string, "null"], description: "The user's output: the one device that plays. The others are remote controls." }
+        chosen_by: { type: integer, minimum: 0, description: The id of the command that chose the output. }
+        volume: { type: [integer, "null"], minimum: 0, maximum: 100, description: Null until it is set for this output. }
+        online: { type: boolean, description: One of the user's devices follows the session. }
+    SessionEntry:
+      type: object
+      required: [id, song_id, duration_ms, added_by, up_next]
+      properties:
+        id: { type: integer, minimum: 1, description: "The id of the command that added it, plus the song's index in that command." }
+        song_id: { $ref: "#/components/schemas/Id" }
+        duration_ms: { type: integer, minimum: 0 }
+        added_by: { type: string }
+        up_next: { type: boolean }
+    Timeline:
+      type: object
+      description: >-
+        The entry at `index` was at `position_ms` at `time_ms` on the session clock. Unless it is paused, add the time
+        since then and step through the entries by their durations, as `repeat` says. An index equal to the number of
+        entries means that the queue has run out; a song that is added then plays at once.
+      required: [index, position_ms, time_ms, paused, repeat]
+      properties:
+        index: { type: integer, minimum: 0 }
+        position_ms: { type: integer, minimum: 0 }
+        time_ms: { type: integer }
+        paused: { type: boolean }
+        repeat: { type: string, enum: ["off", all, one] }
+    ListeningSession:
+      type: object
+      description: "`timeline` is as the last command left it; `current` is advanced to the time of the reply."
+      required: [host, open, add_only, from_app, revision, queue_version, participants, timeline, current]
+      properties:
+        host: { type: string }
+        open: { type: boolean, description: All users may join. }
+        add_only: { type: boolean, description: Guests may only add songs. }
+        from_app: { type: boolean, description: "The queue was last replaced by `set`. Apps address it by index, so players must not extend or release it." }
+        revision: { type: string, pattern: "^[0-9a-f]{16}$", description: "Orders a command's reply against a concurrent poll. Ignore a lower one for a few seconds only." }
+        queue_version: { type: string }
+        participants: { type: array, maxItems: 32, description: The host is first., items: { $ref: "#/components/schemas/Participant" } }
+        timeline: { $ref: "#/components/schemas/Timeline" }
+        current: { $ref: "#/components/schemas/Timeline" }
+        entries: { type: array, maxItems: 1000, description: Absent if the request has this `queue_version`., items: { $ref: "#/components/schemas/SessionEntry" } }
+    SessionCommand:
+      type: object
+      description: |
+        "Control" means the host, and guests who have joined unless the session is add-only. Others get 403.
+
+        | action | members | who | effect |
+        |---|---|---|---|
+        | load | songs, index, position_ms, paused, repeat, up_next, device | control | Replaces the queue and drops unknown songs. `device` becomes the caller's output. Unplayed Up next entries stay; with `device`, only in an open session. |
+        | set | songs | control | Replaces the queue. The current song plays on if it is among them. |
+        | add | songs, place | participants | Drops played entries to make room, or answers 413. For add-only guests `next` means `up_next`. |
+        | remove | entries | control | Add-only guests may remove their own unplayed entries. |
+        | move | entry, before | control | To the end without `before`. |
+        | shuffle | | control | Shuffles what follows the current entry and Up next. |
+        | play, pause | | control | `play` after the end restarts the queue. |
+        | seek | entry, position_ms | control | Ignored unless `entry` is current. |
+        | skip | entry, from, position_ms, paused | control | Plays `entry`, or ends the queue without one. Ignored if `from` is no longer current. 409 if `entry` is gone. |
+        | repeat | repeat | control | |
+        | output | device | anybody, if open | Chooses the caller's output, or none. A guest joins with it; 413 if the session is full. |
+        | volume | volume | participants | Of the caller's output. |
+        | leave | | guests | |
+        | open | add_only | host | Opens it to all users until 24 h after the last command. |
+        | remove_guest | user | host | Bars the user until the session is ended. |
+        | end | | host | Closes it to guests. The host plays on. |
+        | attach | device | host | Asks the device to `load` its own queue, and waits for that. 409 after 8 s. |
+        | release | device | host | Empties a session that is not open, unless another device is the output. |
+      required: [action]
+      properties:
+        action: { type: string, enum: [load, set, add, remove, move, shuffle, play, pause, seek, skip, repeat, output, volume, leave, open, remove_guest, end, attach, release] }
+        id: { type: integer, minimum: 1, maximum: 4503599627370496, description: "Random. A retry with the same id, on any node, has no further effect." }
+        at_ms: { type: integer, description: "When the user acted, on the session clock. Clamped to the last 5 s." }
+        songs: { type: array, maxItems: 1000, items: { $ref: "#/components/schemas/Id" } }
+        index: { type: integer, minimum: 0 }
+        up_next: { type: integer, minimum: 0, description: How many songs after `index` are Up next. }
+        place: { type: string, enum: [next, up_next, end], default: up_next }
+        entries: { type: array, maxItems: 1000, items: { type: integer } }
+        entry: { type: integer }
+        from: { type: integer }
+        before: { type: integer }
+        position_ms: { type: integer, minimum: 0 }
+        paused: { type: boolean }
+        repeat: { type: string, enum: ["off", all, one] }
+        device: { $ref: "#/components/schemas/DeviceId" }
+        volume: { type: integer, minimum: 0, maximum: 100 }
+        add_only: { type: boolean }
+        user: { type: string }
+    Events:
+      type: object
+      required: [version, received_ms, sent_ms, devices, open_sessions, session, session_error, attach, playlists, now_playing]
+      properties:
+        version: { type: string, description: "A hash of the state, valid on every node." }
+        received_ms: { type: integer, description: "When the request arrived, on the session clock. With `sent_ms` it gives the clock offset, as in NTP." }
+        sent_ms: { type: integer }
+        devices: { type: array, description: "The caller's, including this one.", items: { $ref: "#/components/schemas/Device" } }
+        open_sessions: { type: array, maxItems: 100, description: Those that a device follows., items: { type: object, required: [host, participants], properties: { host: { type: string }, participants: { type: integer, minimum: 0 } } } }
+        session: { description: "The one that the device follows, or else the caller's.", oneOf: [{ $ref: "#/components/schemas/ListeningSession" }, { type: "null" }] }
+        session_error: { type: [string, "null"], enum: [ended, removed, unavailable, null], description: "Why `session` is null. `unavailable` is transient: play on." }
+        attach: { type: [integer, "null"], description: "Asks this device to send `load` with itself as `device`, once for each number." }
+        playlists: { type: object, description: "A hash of each watched playlist, once it has been read. Fetch the playlist when it changes.", additionalProperties: { type: string } }
+        now_playing: { type: [string, "null"], description: Likewise for /api/v1/now-playing. }

@@ -37,6 +37,7 @@
 #include "core/system_timers.hpp"
 #include "distributed/control/account_commands.hpp"
 #include "distributed/documents/copies.hpp"
+#include "distributed/notices/exchange.hpp"
 #include "middleware/token_store.hpp"
 #include "operations/doctor/doctor.hpp"
 #include "operations/domain/domain.hpp"
@@ -157,6 +158,7 @@ struct Node::Parts {
   Result<void> start_network(const interface::ServeOptions& options);
   Result<void> check_writable();
   void start_eraser();
+  void open_personal_data();
   Result<void> open_folders(const interface::ServeOptions& options);
   Result<void> open_https(const interface::ServeOptions& options);
   Result<void> start_control(const interface::ServeOptions& options);
@@ -193,13 +195,13 @@ struct Node::Parts {
   std::unique_ptr<Music> music;                                     ///< likewise
   std::unique_ptr<operations::Domain> cluster_domain;               ///< likewise
   std::unique_ptr<services::accounts::UserManager> users;
-  core::SystemTimers eraser_timers;
+  core::SystemTimers timers;
   std::unique_ptr<services::listeners::Eraser> eraser;
   std::unique_ptr<core::Background> erasing;
   bool began_cluster = false;
   std::unique_ptr<PersonalData> personal_data;
+  std::unique_ptr<distributed::notices::Exchange> notices;  ///< none: --standalone
   std::unique_ptr<operations::Scrobbling> scrobbling;
-  core::SystemTimers folder_timers;
   std::unique_ptr<operations::LibraryFolders> folders;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
   std::atomic<bool> has_transcoder = false;  ///< the folders start before it
@@ -264,6 +266,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
                 services::accounts::LocalAccounts::open(
                     {.directory = options.data, .blocking = blocking.get_executor(), .clock = &clock}));
     start_eraser();
+    open_personal_data();
   }
   KADENZA_TRY_VOID(open_folders(options));
   KADENZA_TRY_VOID(start_control(options));
@@ -343,6 +346,7 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   cluster_domain = std::make_unique<operations::Domain>(operations::Domain::Parts{
       *cluster, music->network(), accounts(), options, io.get_executor(), blocking.get_executor(), clock});
   start_eraser();
+  open_personal_data();
   KADENZA_TRY_VOID(cluster->start());
   music->start();
   return {};
@@ -358,7 +362,7 @@ Result<void> Node::Parts::check_writable() {
 
 void Node::Parts::start_eraser() {
   using services::listeners::Eraser;
-  Eraser::Parts parts{library->documents(), clock, eraser_timers, [this] {
+  Eraser::Parts parts{library->documents(), clock, timers, [this] {
                         auto keys = accounts().book().removed_accounts();
                         // The local token of the command line goes on using this account's data.
                         std::erase(keys, services::accounts::kFirstUser);
@@ -374,18 +378,31 @@ void Node::Parts::start_eraser() {
   eraser = std::make_unique<Eraser>(std::move(parts));
   if (music) music->document_copies().set_filter(std::bind_front(&Eraser::filter, eraser.get()));
   erasing = std::make_unique<core::Background>(asio::make_strand(io));
-  erasing->spawn_restarting([this] { return eraser->run(); }, clock, eraser_timers);
+  erasing->spawn_restarting([this] { return eraser->run(); }, clock, timers);
 }
 
-/// Also opens the personal data, whose documents hold the folders' file lists.
-Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
-  core::MusicLibrary& everything = music ? music->library() : *library;
+void Node::Parts::open_personal_data() {
   const auto feature_level = [this] {
     return cluster ? cluster->document().view()->feature_level : core::kFeatureLevel;
   };
-  personal_data =
-      std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(), everything,
-                                     accounts(), clock, feature_level, blocking.get_executor());
+  personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
+                                                 music ? music->library() : *library, accounts(), clock,
+                                                 feature_level, io.get_executor(), blocking.get_executor());
+  if (!cluster) return;
+  const auto members = [this] {
+    const auto view = cluster->document().view();
+    return std::vector<core::NodeId>(view->member_ids.begin(), view->member_ids.end());
+  };
+  using distributed::notices::Exchange;
+  notices =
+      std::make_unique<Exchange>(Exchange::Parts{personal_data->hub(), cluster->document().self(), members,
+                                                 std::bind_front(&Cluster::find_contact, cluster.get()),
+                                                 cluster->peers(), clock, timers},
+                                 cluster->handlers());
+}
+
+Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
+  core::MusicLibrary& everything = music ? music->library() : *library;
   const auto first_admin = [this] {
     std::string key;
     for (const auto& user : accounts().book().users()) {
@@ -407,7 +424,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
       .listeners = personal_data->listeners(),
       .accounts = accounts(),
       .clock = clock,
-      .timers = folder_timers,
+      .timers = timers,
       .strand = asio::make_strand(io),
       .blocking = blocking.get_executor(),
       .disk = folder_readers.get_executor(),
@@ -541,6 +558,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
       personal_data->listeners(), everything, accounts().book(), clock, io.get_executor(),
       blocking.get_executor(), options.data, check_level, options.public_url ? options.public_url->url : ""});
   dependencies.scrobbling = &scrobbling->scrobbler();
+  dependencies.sessions = &personal_data->sessions();
   dependencies.transcoder = transcoder.get();
   has_transcoder = true;
   dependencies.users = users.get();
@@ -645,7 +663,10 @@ void Node::stop() {
   if (parts.threads.empty()) return;
   parts.remove_local_tokens();
   if (parts.https) parts.wait_for(parts.https->stop());
+  // Before the server, which would wait for the long polls.
+  if (parts.personal_data) parts.wait_for(parts.personal_data->sessions().stop());
   if (parts.http) parts.wait_for(parts.http->stop());
+  if (parts.notices) parts.wait_for(parts.notices->stop());
   if (parts.scrobbling) parts.wait_for(parts.scrobbling->stop());
   if (parts.cluster_domain) parts.wait_for(parts.cluster_domain->stop());
   if (parts.folders) parts.wait_for(parts.folders->stop());

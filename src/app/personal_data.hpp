@@ -7,27 +7,38 @@
 #include <utility>
 
 #include "core/accounts.hpp"
+#include "core/system_timers.hpp"
 #include "distributed/documents/replicated_store.hpp"
 #include "distributed/rpc/secure_random.hpp"
 #include "services/listeners/local_store.hpp"
 #include "services/listeners/stored_listeners.hpp"
+#include "services/listening/sessions.hpp"
+#include "services/notices/announcing_store.hpp"
 
 namespace kadenza::app {
 
-/// Builds and owns the core::Listeners service (playlists, stars, plays) and its store. The data is kept in
-/// the cluster's documents, or in `local` if `replicated` is null. The referenced objects must outlive it.
+/// Builds and owns the core::Listeners service (playlists, stars, plays), the listening sessions and their
+/// store. The data is kept in the cluster's documents, or in `local` if `replicated` is null. The referenced
+/// objects must outlive it.
 class PersonalData {
  public:
   PersonalData(distributed::documents::Documents* replicated, services::documents::DocumentStore& local,
                core::MusicLibrary& library, const core::Accounts& accounts, const core::Clock& clock,
-               std::function<core::FeatureLevel()> feature_level, boost::asio::any_io_executor blocking)
+               std::function<core::FeatureLevel()> feature_level, const boost::asio::any_io_executor& io,
+               boost::asio::any_io_executor blocking)
       : store_(open_store(replicated, local, clock)),
-        listeners_({*store_, library, clock, random_,
+        hub_(io, clock, timers_),
+        announcing_(*store_, hub_),
+        sessions_({*store_, hub_, library, clock, timers_, random_.next(),
+                   [&accounts](std::string_view user) { return accounts.principal_of(user); }}),
+        listeners_({announcing_, library, clock, random_,
                     [&accounts](std::string_view user) { return accounts.principal_of(user); },
                     std::move(feature_level), std::move(blocking)}) {}
 
   core::Listeners& listeners() { return listeners_; }
   services::listeners::Store& store() { return *store_; }
+  services::notices::Hub& hub() { return hub_; }
+  services::listening::Sessions& sessions() { return sessions_; }
 
  private:
   std::unique_ptr<services::listeners::Store> open_store(distributed::documents::Documents* replicated,
@@ -39,6 +50,10 @@ class PersonalData {
 
   distributed::rpc::SecureRandom random_;
   std::unique_ptr<services::listeners::Store> store_;
+  core::SystemTimers timers_;
+  services::notices::Hub hub_;
+  services::notices::AnnouncingStore announcing_;
+  services::listening::Sessions sessions_;
   services::listeners::StoredListeners listeners_;
 };
 

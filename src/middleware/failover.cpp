@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/copying_time.hpp"
+#include "core/listening_sessions.hpp"
 #include "core/message_json.hpp"
 #include "core/text.hpp"
 #include "middleware/health.hpp"
@@ -29,6 +30,8 @@ constexpr std::chrono::seconds kStoreTimeout{150};
 constexpr std::chrono::milliseconds kUploadConnectTimeout{15'000};
 /// With no other node to turn to, giving up early gains nothing.
 constexpr ProbeTimes kOnlyNodeProbes{std::chrono::seconds(30), std::chrono::seconds(15)};
+/// Every open player has a poll waiting all the time, so its probes are rarer than an upload's.
+constexpr ProbeTimes kLongPollProbes{std::chrono::seconds(3), std::chrono::seconds(2)};
 
 /// The answer comes once the node has copied the song over its own uplink. Probes detect a dead node.
 Timeouts upload_timeouts(Timeouts timeouts, std::uint64_t bytes) {
@@ -201,12 +204,18 @@ bool Failover::take(core::Result<Response> answer, std::size_t node, const Reque
 core::Task<core::Result<Response>> Failover::ask_one(std::size_t node, Request& request) {
   const Endpoint endpoint = book_[node].endpoint;
   const bool only = book_.size() == 1;
+  ProbeTimes times = only ? kOnlyNodeProbes : ProbeTimes();
+  if (is_long_poll(request.head.method(), request.head.target())) {
+    Timeouts timeouts = request.timeouts.value_or(http_->timeouts());
+    timeouts.answer = core::kPollWaitMax + timeouts.idle;
+    request.timeouts = timeouts;
+    times = kLongPollProbes;
+  }
   if (request.body != nullptr && is_upload(request.head.method(), request.head.target())) {
     request.timeouts = upload_timeouts(request.timeouts.value_or(http_->timeouts()), request.body->size());
   } else if (only) {
     co_return co_await http_->send(endpoint, request);
   }
-  const ProbeTimes times = only ? kOnlyNodeProbes : ProbeTimes();
   co_return co_await send_watched(http_, endpoint, request, times);
 }
 
@@ -259,7 +268,8 @@ core::Task<Failover::Outcome> Failover::ask_hedged(const Request& request, const
 
 core::Task<core::Result<Response>> Failover::send(Request& request, Wanted wanted) {
   const core::Instant began = clock_.now();
-  const bool hedged = request.body == nullptr && request.repeatable && only_reads(request.head.method());
+  const bool hedged = request.body == nullptr && request.repeatable && only_reads(request.head.method()) &&
+                      !is_long_poll(request.head.method(), request.head.target());
   Rounds rounds;
   while (true) {
     Outcome outcome;

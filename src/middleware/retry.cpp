@@ -31,6 +31,10 @@ bool is_upload(http::verb method, std::string_view target) {
   return method == http::verb::post && (path == "/api/v1/songs" || path.starts_with("/api/v1/uploads/"));
 }
 
+bool is_long_poll(http::verb method, std::string_view target) {
+  return method == http::verb::get && target.substr(0, target.find('?')) == "/api/v1/me/events";
+}
+
 bool is_repeatable(http::verb method, std::string_view target) {
   if (target.starts_with("/rest/") && method != http::verb::options) {
     const auto reads = [&](std::string_view name) { return target.starts_with(name); };
@@ -48,10 +52,10 @@ bool is_repeatable(http::verb method, std::string_view target) {
       return path != "/api/v1/account/password";
     case http::verb::delete_:  // a second removal would be answered "not found"
       return path == "/api/v1/session" || path.ends_with("/star") || path.ends_with("/cover") ||
-             path.ends_with("/lyrics");
+             path.ends_with("/lyrics") || path.starts_with("/api/v1/me/devices/");
     case http::verb::post:
       return is_upload(method, target) || path == "/api/v1/playlists/preview" ||
-             (corrects && path.ends_with("/restore"));
+             path == "/api/v1/songs/lookup" || (corrects && path.ends_with("/restore"));
     case http::verb::patch:
       return corrects;
     default:

@@ -24,6 +24,9 @@ struct Backoff {
 /// A request whose answer may have to wait until a file is read or replicated.
 bool is_upload(boost::beast::http::verb method, std::string_view target);
 
+/// A request that a healthy node leaves unanswered until something changes.
+bool is_long_poll(boost::beast::http::verb method, std::string_view target);
+
 /// Whether this request has the same effect and answer when it is sent twice: reads, uploads, tag
 /// corrections, restores, and requests that set or clear a value. Subsonic apps also write with GET and read
 /// with POST, so under /rest the endpoint's name decides.

@@ -27,6 +27,7 @@ class logger;
 
 namespace kadenza::core {
 class Listeners;
+class ListeningSessions;
 class Scrobbling;
 class Transcoder;
 class Users;
@@ -62,6 +63,7 @@ struct Environment {
   std::function<std::vector<std::string>()> announced_urls;  ///< likewise
   DomainSource* domain;                                      ///< likewise
   core::Scrobbling* scrobbling = nullptr;                    ///< likewise
+  core::ListeningSessions* sessions = nullptr;               ///< likewise
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
   HttpOptions options;

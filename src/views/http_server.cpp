@@ -82,6 +82,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .announced_urls = std::move(dependencies.announced_urls),
                     .domain = dependencies.domain,
                     .scrobbling = dependencies.scrobbling,
+                    .sessions = dependencies.sessions,
                     .clock = dependencies.clock,
                     .access_log = std::move(dependencies.access_log),
                     .options = options,

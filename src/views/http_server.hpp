@@ -29,6 +29,7 @@ class logger;
 
 namespace kadenza::core {
 class Listeners;
+class ListeningSessions;
 class Scrobbling;
 class Transcoder;
 class Users;
@@ -68,8 +69,9 @@ struct HttpDependencies {
   std::function<core::Result<void>()> check_writable;  ///< why changes are refused; may be null
   /// Where listeners are told to reach this node; may be null.
   std::function<std::vector<std::string>()> announced_urls;
-  DomainSource* domain = nullptr;          ///< null = standalone
-  core::Scrobbling* scrobbling = nullptr;  ///< null = plays are not forwarded
+  DomainSource* domain = nullptr;               ///< null = standalone
+  core::Scrobbling* scrobbling = nullptr;       ///< null = plays are not forwarded
+  core::ListeningSessions* sessions = nullptr;  ///< null = their routes answer 503
 };
 
 /// An address that really is listened on (`port` is never 0), and its URL without a path.

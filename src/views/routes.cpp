@@ -100,6 +100,7 @@ std::span<const Route> routes() {
     add(listening::playlist_routes());
     add(listening::radio_routes());
     add(listening::scrobbling_routes());
+    add(listening::listening_session_routes());
     add(listening::share_routes());
     add(ingest_routes());
     add(transcoding_routes());

@@ -45,6 +45,11 @@ def documents():
         version: 1 fields: "{fields}" members: "{members}" counters {{ name: "plays" counter: "{counter}" }} items: "{items}"
         writers: 5 written: 65536""")
     yield message("kadenza.v1.Document", "document.proto", "version: 1 removed_time: 65536 removed_writer: 5")
+    timeline = escaped(message("kadenza.listening.v1.Timeline", "listening.proto", "entry: 1 time: 5 playing: true repeat: 1"))
+    entry = escaped(message("kadenza.listening.v1.Entry", "listening.proto", f'id: 1 song: "{"a" * 32}" duration_ms: 9'))
+    fields = part("LwwMap", f'entries {{ key: "list" value: "{timeline}" {stamp} }}')
+    items = part("OrderedList", f'items {{ {stamp} value: "{entry}" position: "\\200" moved_time: 65536 moved_writer: 5 }} {seen}')
+    yield b"\1" + message("kadenza.v1.Document", "document.proto", f'version: 1 fields: "{fields}" items: "{items}"')
 
 
 def imports():
@@ -78,7 +83,8 @@ def ranges():
 
 def requests():
     for text in ("/api/v1/songs/aaaa/audio?download=1", "/api/v1/search?q=coraz%C3%B3n+roto&songs=30",
-                 "http://host/api/v1/albums?order=title&cursor=x", '{"user":"ana","password":"secret"}', '{"code":"a\\u00f1o"}'):
+                 "http://host/api/v1/albums?order=title&cursor=x", '{"user":"ana","password":"secret"}', '{"code":"a\\u00f1o"}',
+                 '{"action":"skip","id":7,"at_ms":9,"entry":3,"entries":[1],"songs":[],"position_ms":5,"repeat":"all"}'):
         yield text.encode()
 
 

@@ -33,7 +33,12 @@ def inline_references(node, file):
 
 @functools.cache
 def schema_in(file):
-    return inline_references(json.loads(file.read_text()), file)
+    schema = json.loads(file.read_text())
+    if file.name == "JukeboxStatus.json" and "volume" in schema["properties"]:
+        # An error in this file: the specification's text and XML schema, and the apps, have the float `gain`.
+        schema["properties"]["gain"] = schema["properties"].pop("volume") | {"type": "number"}
+        schema["required"] = [name.replace("volume", "gain") for name in schema["required"]]
+    return inline_references(schema, file)
 
 
 @functools.cache

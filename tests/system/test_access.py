@@ -67,6 +67,8 @@ class World:
         self.listener.play(self.favourite, 1_704_100_000_000)
         self.listener.do("PUT", f"/me/bookmarks/{self.favourite['id']}", {"comment": PRIVATE})
         self.listener.do("PUT", "/me/queue", {"songs": [self.favourite["id"]], "client": PRIVATE})
+        self.listener.do("POST", f"/listening/{self.listener.name}/commands",
+                         {"action": "load", "songs": [self.favourite["id"]], "device": PRIVATE})
 
     def new_name(self):
         return f"name{next(self.numbers)}"
@@ -325,6 +327,14 @@ ROUTES = {
     "GET /now-playing": (users(200), plain),
     "GET /me/export": (users(200), plain),
     "POST /me/import": (users(200), lambda w, u: call(json={"format": "kadenza-personal-data", "version": 1})),
+
+    "GET /me/events": (users(200), lambda w, u: call(
+        params={"device": PRIVATE if u is w.listener else "phone", "following": w.listener.name})),
+    "DELETE /me/devices/{id}": (users(204), lambda w, u: call("phone")),
+    "GET /listening/{user}": (listener_only(200), lambda w, u: call(w.listener.name)),
+    "POST /listening/{user}/commands": (
+        listener_only(200), lambda w, u: call(w.listener.name, json={"action": "pause"})),
+    "POST /songs/lookup": (users(200), lambda w, u: call(json={"songs": [w.song["id"]]})),
 
     "GET /shares": (users(200), plain),
     "POST /shares": (listener_only(201), lambda w, u: call(json={"items": [{"type": "playlist", "id": w.playlist}]})),

@@ -9,7 +9,9 @@ import pytest
 import requests
 from kadenza import free_port, wait_until
 from listening import User
+from proxy import Proxy
 from reverse_proxies import EXAMPLES, on_loopback
+from sessions import Player
 from subsonic import new_app
 
 
@@ -46,8 +48,31 @@ def test_the_player_and_the_api_work_behind_the_example(new_node, next_tune, tmp
             assert link.startswith(f"{url}/share/") and f'"og:url" content="{link}"' in page
             assert urljoin(link, re.search(r'<base href="([^"]*)"', page)[1]) == f"{url}/"
             assert node.http.post(f"{url}/api/v1/session/code").json()["url"].startswith(f"{url}/#code=")
+
+            player = Player.of_new_user(node, "ana")
+            poll = player.waiting_poll(through=url)
+            player.command("open")
+            assert poll.events()["session"]["open"]
         finally:
             proxy.terminate()
+
+
+@pytest.mark.timeout(300)
+def test_the_examples_and_kadenza_proxy_let_a_poll_wait_to_its_end(new_node, tmp_path_factory):
+    node, polls = new_node(), []
+    with contextlib.ExitStack() as stack:
+        for kind, example in EXAMPLES:
+            port, folder = free_port(), tmp_path_factory.mktemp(kind)
+            url = f"http://127.0.0.1:{port}{'/music' if '/music' in example else ''}"
+            command = on_loopback(kind, example.replace(":4747", f":{node.port}"), port, folder)
+            stack.callback(stack.enter_context(subprocess.Popen(command, env={"HOME": str(folder)})).terminate)
+            wait_until(lambda: responds(f"{url}/readyz"), "the proxy answers")  # noqa: B023
+            polls.append(Player.of_new_user(node, f"user{port}").waiting_poll(through=url))
+        own = Proxy(tmp_path_factory.mktemp("proxy"), [node.url])
+        stack.callback(own.stop)
+        polls.append(Player.of_new_user(node, "ana").waiting_poll(through=own.url))
+        for status, events in (poll.reply() for poll in polls):
+            assert status == 200 and events["sent_ms"] - events["received_ms"] > 24_000
 
 
 def test_a_prefix_that_is_no_plain_path_is_ignored(node):

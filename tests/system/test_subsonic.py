@@ -544,12 +544,13 @@ def access_table(owned):
         "reportPlayback": media | {"state": "playing", "positionMs": 0},
         "createBookmark": song | {"position": 1},
         "deleteBookmark": song,
+        "jukeboxControl": {"action": "get"},
         "getTranscodeDecision": media | {"body": {}},
         "getTranscodeStream": media | {"transcodeParams": "raw"},
     }
     absent = """getVideoInfo getCaptions hls hls.m3u8 getPodcastEpisode refreshPodcasts createPodcastChannel
         deletePodcastChannel deletePodcastEpisode downloadPodcastEpisode addChatMessage
-        jukeboxControl getSonicSimilarTracks findSonicPath""".split()
+        getSonicSimilarTracks findSonicPath""".split()
     account = {"username": owned.user, "password": "another password", "adminRole": True}
     return (
         {name: (parameters, None, None) for name, parameters in everyone.items()}

@@ -210,9 +210,10 @@ void AppConnection::remember_log_in(const Request& request, const Answer& answer
     shared_.subsonic_credentials = subsonic_credentials_in(target);
 }
 
-core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& request) {
+core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& request,
+                                                                   Failover::Wanted wanted) {
   for (unsigned asked = 1;; ++asked) {
-    KADENZA_CO_TRY(Response response, co_await shared_.nodes.send(request));
+    KADENZA_CO_TRY(Response response, co_await shared_.nodes.send(request, wanted));
     const auto length = length_of(response);
     if (!has_body(request.head.method(), response.status()) || !length || *length > kSmallMax) {
       co_return Answer{std::move(response), std::nullopt};
@@ -228,6 +229,23 @@ core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& requ
     if (!request.repeatable || asked >= kAsksMax) co_return std::unexpected(std::move(text).error());
     core::log::info("{}: {} aborted its response; retrying on another node", what(), endpoint.url());
   }
+}
+
+core::Task<core::Result<AppConnection::Answer>> AppConnection::forward(Request& request) {
+  Failover::Wanted wanted;
+  std::optional<core::Semaphore::Permit> permit;
+  if (is_long_poll(request.head.method(), request.head.target())) {
+    permit = shared_.long_polls.try_acquire();
+    if (!permit) {
+      co_return core::fail(
+          core::Errc::kTooManyRequests,
+          core::message("proxy_polls_limit",
+                        "Too many players are open through this proxy. Close some of them."));
+    }
+    idle_ = true;  // a proxy that stops does not wait for it
+    wanted = [](const Response& response) { return response.status() != 404; };  // an older release
+  }
+  co_return co_await ask(request, std::move(wanted));
 }
 
 core::Task<bool> AppConnection::answer_one() {
@@ -252,7 +270,7 @@ core::Task<bool> AppConnection::answer_one() {
       co_return co_await refuse(std::move(*refusal), std::move(target));
     }
   }
-  core::Result<Answer> answer = co_await ask(request);
+  core::Result<Answer> answer = co_await forward(request);
   if (!answer) {
     if (answer.error().code == core::Errc::kCancelled) co_return false;
     const bool may_be_done = request.sent && !request.repeatable;

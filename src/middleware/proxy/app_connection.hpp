@@ -7,6 +7,7 @@
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
+#include "core/semaphore.hpp"
 #include "middleware/failover.hpp"
 #include "middleware/proxy/app_body.hpp"
 #include "middleware/proxy/forwarding.hpp"
@@ -20,6 +21,7 @@ struct ProxyShared {
   std::string name;  ///< of this proxy, in Via
   std::uint64_t upload_limit;
   SpoolBudget spools;
+  core::Semaphore long_polls;
   std::string authorization;              ///< the last that a node accepted from an app; empty: none
   std::string subsonic_credentials = {};  ///< likewise, as query parameters
   bool stopping = false;
@@ -32,7 +34,7 @@ class AppConnection {
 
   core::Task<void> run();
   boost::asio::cancellation_slot cancellation() { return cancel_.slot(); }
-  /// Closes when no request is under way, else after its answer.
+  /// Closes when no request is under way or only a long poll, else after its answer.
   void stop_soon();
   /// Cuts off whatever is under way.
   void abort();
@@ -50,7 +52,8 @@ class AppConnection {
   /// `target` selects the format of the error, as for answer_text().
   core::Task<bool> refuse(Refusal refusal, std::string target);
   Request forwarded() const;
-  core::Task<core::Result<Answer>> ask(Request& request);
+  core::Task<core::Result<Answer>> ask(Request& request, Failover::Wanted wanted);
+  core::Task<core::Result<Answer>> forward(Request& request);
   std::string head_of(const Answer& answer, bool keep_alive, bool chunked) const;
   core::Task<bool> pass_on(Request request, Answer answer);
   core::Task<bool> copy(std::string head, ResumableBody& body, bool chunked);

@@ -96,6 +96,8 @@ Refusal refusal_for(const core::Error& error, bool may_be_done) {
   switch (error.code) {
     case core::Errc::kTooLarge:
       return {413, code, error.detail};
+    case core::Errc::kTooManyRequests:
+      return {429, code, error.detail};
     case core::Errc::kNoSpace:
       return {507, code, error.detail};
     case core::Errc::kDeadlineExceeded:

@@ -35,6 +35,7 @@ Proxy::Proxy(asio::any_io_executor executor, Config config)
               .name = name_of_proxy(nodes_.random()),
               .upload_limit = config.upload_limit,
               .spools = {kSpoolBytesMax},
+              .long_polls = core::Semaphore(kLongPollsMax),
               .authorization = {}},
       acceptor_(executor_),
       one_ended_(executor_),

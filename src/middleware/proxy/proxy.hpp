@@ -29,7 +29,8 @@ class Proxy {
     NodeMemory memory;
     std::uint64_t upload_limit;  ///< bytes of one request's body
   };
-  static constexpr std::size_t kConnectionsMax = 256;  ///< further ones wait
+  static constexpr std::size_t kConnectionsMax = 256;                ///< further ones wait
+  static constexpr std::size_t kLongPollsMax = kConnectionsMax / 4;  ///< leaves connections for playback
   static constexpr std::uint64_t kSpoolBytesMax = 8ull << 30;
 
   Proxy(boost::asio::any_io_executor executor, Config config);

@@ -19,7 +19,7 @@ constexpr crdt::Writer kEraser = 0;
 
 /// The documents that all users share and that have a field for each user.
 bool has_user_fields(const core::DocumentId& id) {
-  return id == documents::document_id("now-playing") || id == documents::document_id("playlist-owners");
+  return id == documents::document_id(kNowPlaying) || id == documents::document_id("playlist-owners");
 }
 
 std::string user_suffix(std::string_view user, std::string_view account_id) {
@@ -32,8 +32,8 @@ std::string user_suffix(std::string_view user, std::string_view account_id) {
 }  // namespace
 
 std::set<std::string> fixed_subjects() {
-  std::set<std::string> subjects{"annotations", "bookmarks", "deleted-playlists", "playlists",
-                                 "queue",       "shares",    kImportLease};
+  std::set<std::string> subjects{"annotations", "bookmarks", "deleted-playlists", "playlists", "queue",
+                                 "session",     "shares",    kImportLease};
   core::ItemRef item;
   for (unsigned last = 0; last <= UINT8_MAX; ++last) {
     item.id.bytes.back() = static_cast<std::uint8_t>(last);

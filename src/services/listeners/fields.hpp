@@ -16,6 +16,9 @@
 /// How personal data is named and encoded in documents (docs/reference/formats/personal-data.md). Pure.
 namespace kadenza::services::listeners {
 
+inline constexpr std::string_view kNowPlaying = "now-playing";
+inline constexpr std::string_view kPlaylistPrefix = "playlist/";
+
 /// The name of one of a user's documents. The user comes last, since only that part may contain a slash.
 std::string user_document(std::string_view subject, const core::Principal& who);
 

@@ -18,7 +18,6 @@ namespace v1 = kadenza::listeners::v1;
 using core::Result;
 using core::Task;
 
-constexpr std::string_view kNowPlaying = "now-playing";
 constexpr int kSlots = 8;
 constexpr auto kShownAfterEnd = std::chrono::minutes(1);
 constexpr auto kShownPaused = std::chrono::minutes(30);

@@ -160,7 +160,7 @@ bool rewrites_whole_list(const PlaylistEdit& edit, const EditContext& context, c
 }  // namespace
 
 std::string playlist_document(const core::PlaylistId& id) {
-  return "playlist/" + id.text();
+  return std::string(kPlaylistPrefix) + id.text();
 }
 
 void set_playlist_owner(Document& document, const core::Principal& who, core::WallTime now,

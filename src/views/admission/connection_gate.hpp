@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <map>
+#include <memory>
 #include <mutex>
 
 #include <boost/asio/ip/address.hpp>
@@ -25,14 +26,22 @@ class ConnectionGate {
   /// Returns false if the connection would exceed a limit. Otherwise, call leave() when it has ended.
   bool enter(const Address& peer, core::Instant now);
   void leave(const Address& peer);
+  /// A slot for a long poll, held until it is destroyed; null if there is none. Polls get a quarter of the
+  /// connections, in all and of each public address, so that the others stay free for playback.
+  std::shared_ptr<const void> enter_poll(const Address& peer);
   /// Counts a request without a login. False if the peer is over its rate, and its connection should close.
   bool allow_anonymous(const Address& peer, core::Instant now);
 
  private:
+  std::size_t public_max() const { return limits_.connections - limits_.connections / 4; }
+  std::size_t source_max(const Address& peer) const;
+
   const HttpLimits& limits_;
   core::KeyedRateLimiter anonymous_;
   std::mutex mutex_;  // guards all below
   std::map<Address, std::size_t> by_source_;
+  std::map<Address, std::size_t> polls_by_source_;
+  std::size_t polls_ = 0;
   std::size_t open_ = 0;
   std::size_t open_public_ = 0;
 };

@@ -12,6 +12,7 @@ namespace kadenza::views::listening {
 std::vector<Route> annotation_routes();
 std::vector<Route> backup_routes();
 std::vector<Route> import_routes();
+std::vector<Route> listening_session_routes();
 std::vector<Route> playback_routes();
 std::vector<Route> playlist_routes();
 std::vector<Route> radio_routes();

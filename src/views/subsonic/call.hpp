@@ -11,6 +11,7 @@
 
 #include "core/error.hpp"
 #include "core/listeners.hpp"
+#include "core/semaphore.hpp"
 #include "core/task.hpp"
 #include "views/environment.hpp"
 #include "views/request.hpp"
@@ -41,6 +42,8 @@ struct Call : Parameters {
 
   /// Whether the parameter `username` is given and is not the caller.
   bool names_another_user() const;
+  /// Loads `annotations` and takes a query permit. Done before the handler for Kind::kList.
+  core::Task<core::Result<core::Semaphore::Permit>> begin_list();
 };
 
 /// What handlers return. The error's code selects the Subsonic error code.

@@ -11,6 +11,7 @@ namespace kadenza::views::subsonic {
 // One function per source file. middleware::is_repeatable() tells reads from writes by endpoint name.
 std::vector<Endpoint> annotation_endpoints();
 std::vector<Endpoint> browsing_endpoints();
+std::vector<Endpoint> jukebox_endpoints();
 std::vector<Endpoint> list_endpoints();
 std::vector<Endpoint> lyrics_endpoints();
 std::vector<Endpoint> media_endpoints();

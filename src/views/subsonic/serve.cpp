@@ -28,9 +28,9 @@ const Endpoint* find_endpoint(const Target& target) {
   static const auto by_name = [] {
     std::unordered_map<std::string_view, Endpoint> all;
     for (const auto group :
-         {annotation_endpoints, browsing_endpoints, list_endpoints, lyrics_endpoints, media_endpoints,
-          playlist_endpoints, queue_endpoints, search_endpoints, sharing_endpoints, system_endpoints,
-          transcode_decision_endpoints, unsupported_endpoints}) {
+         {annotation_endpoints, browsing_endpoints, jukebox_endpoints, list_endpoints, lyrics_endpoints,
+          media_endpoints, playlist_endpoints, queue_endpoints, search_endpoints, sharing_endpoints,
+          system_endpoints, transcode_decision_endpoints, unsupported_endpoints}) {
       for (const Endpoint& endpoint : group())
         all.emplace(endpoint.path.substr(kPathPrefix.size()), endpoint);
     }
@@ -168,10 +168,7 @@ Outcome run_handler(Call& call, const Endpoint& endpoint) {
   }
   if (endpoint.kind == Endpoint::Kind::kWrite) KADENZA_CO_TRY_VOID(call.environment.check_writable());
   if (endpoint.kind != Endpoint::Kind::kList) co_return co_await endpoint.handler(call);
-  call.annotations = co_await call.listeners().annotations(call.who(), call.deadline());
-  const auto permit =
-      co_await call.environment.budgets.queries.acquire(call.deadline() - call.environment.clock.now());
-  if (!permit) co_return std::unexpected(overloaded());
+  KADENZA_CO_TRY(const auto permit, co_await call.begin_list());
   co_return co_await endpoint.handler(call);
 }
 

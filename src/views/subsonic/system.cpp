@@ -56,11 +56,11 @@ Outcome get_user(Call& call) {
   const auto sharing = co_await call.listeners().share_policy(soon);
   call.out.object("user").set("username", call.who().login());
   for (const auto* granted :
-       {"scrobblingEnabled", "streamRole", "downloadRole", "playlistRole", "commentRole"})
+       {"scrobblingEnabled", "streamRole", "downloadRole", "playlistRole", "commentRole", "jukeboxRole"})
     call.out.set(granted, true);
   call.out.set("shareRole", !sharing || sharing->enabled);
   for (const auto* denied :
-       {"adminRole", "settingsRole", "coverArtRole", "podcastRole", "jukeboxRole", "videoConversionRole"})
+       {"adminRole", "settingsRole", "coverArtRole", "podcastRole", "videoConversionRole"})
     call.out.set(denied, false);
   call.out.set("uploadRole", call.who().role >= core::Role::kUploader).list("folder").value(kMusicFolderId);
   co_return core::Result<void>();

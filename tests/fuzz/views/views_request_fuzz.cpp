@@ -3,6 +3,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/check.hpp"
+#include "views/listening/session_json.hpp"
 #include "views/request.hpp"
 #include "views/router.hpp"
 
@@ -32,6 +33,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   code_points(text, size / 2);
   if (const auto object = parse_json_object(text)) {
     text_member(*object, "user");
+    if (const auto command = listening::parse_command(*object))
+      KADENZA_CHECK(command->id <= kadenza::core::kCommandIdMax && command->position.count() >= 0);
     KADENZA_CHECK(parse_json_object(boost::json::serialize(*object)));
   }
   return 0;

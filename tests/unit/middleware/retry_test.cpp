@@ -42,6 +42,9 @@ TEST(Retry, OnlyWhatDoesNoHarmTwiceIsRepeatable) {
   EXPECT_FALSE(is_repeatable(verb::patch, "/api/v1/playlists/x"));
   EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/songs/x"));
   EXPECT_FALSE(is_repeatable(verb::patch, "/api/v1/songs"));
+  EXPECT_TRUE(is_repeatable(verb::post, "/api/v1/songs/lookup"));
+  EXPECT_TRUE(is_repeatable(verb::delete_, "/api/v1/me/devices/x"));
+  EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/listening/ana/commands"));
 }
 
 TEST(Retry, OnlyReadingIsAskedTwiceAtOnce) {

@@ -5,8 +5,11 @@
 #include <chrono>
 #include <cstddef>
 #include <list>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <boost/asio/ip/address.hpp>
 
@@ -46,6 +49,19 @@ TEST_F(Gate, ManyPublicAddressesLeaveConnectionsToTheLocalNetwork) {
   EXPECT_EQ(fill("203.0.113.0"), 48U);
   for (int host = 1; host < 10; ++host) fill("203.0.113." + std::to_string(host));
   EXPECT_EQ(fill("192.168.1.2"), 64U);
+}
+
+TEST_F(Gate, PollsGetAQuarterOfTheConnections) {
+  std::vector<std::shared_ptr<const void>> slots;
+  const auto fill_polls = [&](const char* address) {
+    while (auto slot = gate.enter_poll(make_address(address))) slots.push_back(std::move(slot));
+    return slots.size();
+  };
+  EXPECT_EQ(fill_polls("2001:db8::1"), 64U);
+  EXPECT_EQ(fill_polls("2001:db8::2"), 64U);
+  EXPECT_EQ(fill_polls("192.168.1.2"), limits.connections / 4);
+  slots.clear();
+  EXPECT_EQ(fill_polls("2001:db8::2"), 64U);
 }
 
 TEST_F(Gate, AnonymousRequestsAndConnectionsOfAPublicAddressShareARate) {
