@@ -32,6 +32,10 @@ kadenza_library(kadenza_sim_listening
   SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp
   LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member)
 
+kadenza_library(kadenza_sim_sessions
+  SOURCES session_run.cpp session_world.cpp
+  LINK kadenza_sim_library kadenza_distributed_notices kadenza_services_listening)
+
 add_executable(kadenza-sim library_command.cpp main.cpp)
-target_link_libraries(kadenza-sim PRIVATE kadenza_sim kadenza_sim_library kadenza_sim_listening CLI11::CLI11)
+target_link_libraries(kadenza-sim PRIVATE kadenza_sim kadenza_sim_library kadenza_sim_listening kadenza_sim_sessions CLI11::CLI11)
 kadenza_use_tier(kadenza-sim default)

@@ -73,8 +73,10 @@ class LibraryWorld {
   Engine& engine() { return engine_; }
   core::Instant now() const { return engine_.now(); }
   SimTimers& timers() { return timers_; }
+  boost::asio::any_io_executor executor() { return coroutines_.context().get_executor(); }
   Network& network() { return network_; }
   PeerNetwork& peer_network() { return peer_network_; }
+  KademliaSwarm& swarm() { return swarm_; }
   const KademliaSwarm& swarm() const { return swarm_; }
   /// Runs beside all else. What it refers to must live as long as the world runs.
   void spawn(std::function<core::Task<void>()> body);

@@ -15,6 +15,7 @@
 #include "sim/listening.hpp"
 #include "sim/measure.hpp"
 #include "sim/search_cost.hpp"
+#include "sim/session_run.hpp"
 #include "sim/swarm_run.hpp"
 
 namespace kadenza::sim {
@@ -26,6 +27,7 @@ constexpr const char* kExamples = R"(Examples:
   kadenza-sim seeds --from 1 --count 100000          a night; two cores: two processes with other seeds
   kadenza-sim library --seed 42                      whole members with songs, under the faults of the seed
   kadenza-sim libraries --from 1 --count 150         what ./test full runs of them
+  kadenza-sim sessions --seed 1 --count 200          listening sessions under faults
   kadenza-sim measure --nodes 10000 --scenario dead30
   kadenza-sim measure --nodes 1000 --scenario churn --json
   kadenza-sim listen --nodes 1000 --hours 1           people who listen, with lines, churn and lost packets
@@ -72,6 +74,17 @@ bool run_many(std::uint64_t from, std::uint64_t count, std::uint64_t step, std::
   return failed == 0;
 }
 
+CLI::App* add_sessions_command(CLI::App& app, SessionOptions& options) {
+  auto* command =
+      app.add_subcommand("sessions", "Listening sessions under crashes, partitions and wrong clocks");
+  command->add_option("--seed", options.seed, "The first seed")->capture_default_str();
+  command->add_option("--count", options.count, "How many seeds")->capture_default_str();
+  command->add_option("--bug", options.bug, "Plants one, in the order of session_run.hpp")
+      ->check(CLI::Range(1, 3));
+  command->add_flag("--verbose", options.verbose, "Print every command, fault and poll");
+  return command;
+}
+
 int main_with(int argc, char** argv) {
   CLI::App app("Simulates networks of Kadenza nodes: same seed, same run.");
   app.footer(kExamples);
@@ -96,6 +109,8 @@ int main_with(int argc, char** argv) {
   seeds->add_option("--nodes", nodes, "How many; 0 = drawn from each seed")->capture_default_str();
 
   const LibraryCommand library(app);
+  SessionOptions together;
+  const auto* sessions = add_sessions_command(app, together);
 
   MeasureOptions options;
   std::string scenario = "calm";
@@ -176,6 +191,7 @@ int main_with(int argc, char** argv) {
   if (run->parsed()) return run_one(seed, nodes) ? 0 : 1;
   if (seeds->parsed()) return run_many(from, count, step, nodes) ? 0 : 1;
   if (library.chosen()) return library.run() ? 0 : 1;
+  if (sessions->parsed()) return run_sessions(together) ? 0 : 1;
   if (balance->parsed()) {
     const Balance measured = measure_balance(keys);
     fmt::print("{}\n", json ? as_json(measured) : as_text(measured));

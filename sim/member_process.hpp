@@ -76,6 +76,7 @@ class MemberProcess {
   void kill();
   bool alive() const { return alive_; }
   std::uint64_t number() const { return parts_.number; }
+  const core::Clock& clock() const { return clock_; }
   void set_calendar_error(core::Duration error) { clock_.set_wall_error(error); }
 
   const distributed::peers::Handlers& handlers() const { return handlers_; }

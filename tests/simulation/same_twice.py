@@ -18,4 +18,4 @@ def repeats(program, command):
 
 
 program = sys.argv[1]
-sys.exit(not (repeats(program, ["run", "--nodes", "200"]) and repeats(program, ["library"])))
+sys.exit(not all(repeats(program, command) for command in (["run", "--nodes", "200"], ["library"], ["sessions"])))
