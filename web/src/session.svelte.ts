@@ -19,6 +19,9 @@ class CurrentSession {
   /** The code of an invitation link (#invite=…) that is not used yet. */
   invitation = $state<string | null>(null);
 
+  /** Runs while the token is still valid. */
+  beforeLogOut = async (): Promise<void> => {};
+
   /** The name that the account was created with. Its songs and the data on this device are stored under it. */
   get originalName(): string | undefined {
     return this.current?.renamed_from ?? this.current?.user;
@@ -73,6 +76,7 @@ class CurrentSession {
 
   async logOut(): Promise<void> {
     await this.#followStored();
+    await this.beforeLogOut();
     await logOut().catch(() => {}); // a node that cannot be reached lets the token expire
     await this.#take(null);
   }

@@ -72,7 +72,7 @@ export async function request<T>(method: string, path: string, body?: object, si
     if (method === 'GET' && access.token && access.token !== token) return request(method, path, body, signal);
   }
   if (!response.ok) throw await problemOf(response);
-  if (method !== 'GET' && !/^\/(playlists\/preview|uploads\/)/.test(path)) replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
+  if (method !== 'GET' && !/^\/(playlists\/preview|uploads\/|songs\/lookup|listening\/)/.test(path)) replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
   return response.status === 204 ? (undefined as T) : ((await response.json()) as T);
 }
 

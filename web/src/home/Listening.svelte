@@ -4,13 +4,12 @@
   import { Answer } from '../api/pager.svelte';
   import { nowPlaying } from '../api/personal';
   import { t } from '../i18n/index.svelte';
-  import { connection } from '../library/connection.svelte';
   import { player } from '../player/player.svelte';
   import { session } from '../session.svelte';
+  import { nowPlayingTopic, watch } from '../together/live.svelte';
   import Cover from '../ui/Cover.svelte';
   import Section from '../ui/Section.svelte';
 
-  const refreshMs = 20_000;
   const answer = new Answer(nowPlaying);
   const friends = $derived(
     (answer.value ?? [])
@@ -18,10 +17,7 @@
       .filter(({ user }, at, all) => all.findIndex((one) => one.user === user) === at),
   );
 
-  $effect(() => {
-    const timer = setInterval(() => document.hidden || !connection.reachable || answer.load(), refreshMs);
-    return () => clearInterval(timer);
-  });
+  watch(() => nowPlayingTopic, answer.load);
 </script>
 
 {#if friends.length > 0 && !answer.error}

@@ -7,7 +7,7 @@ import { addressesIn } from '../worker/node_book';
 
 const linksMax = 6;
 
-const isLoopback = (url: string): boolean => /^(localhost|127\..*|\[::1\])$/.test(new URL(url).hostname);
+export const isLoopback = (url: string): boolean => /^(localhost|127\..*|\[::1\])$/.test(new URL(url).hostname);
 
 /** Stores the cluster's addresses, unless the service worker does. */
 export async function learnNodes(): Promise<void> {

@@ -11,6 +11,7 @@
   import { queueElsewhere } from '../personal/sync.svelte';
   import { player } from '../player/player.svelte';
   import { remember } from '../router.svelte';
+  import { live } from '../together/live.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import Grid from '../ui/Grid.svelte';
   import Hero from '../ui/Hero.svelte';
@@ -63,6 +64,7 @@
 
 <States loading={!newest.value} error={newest.error} retry={newest.load} partial={newest.value?.partial} {skeleton} />
 {#if newest.value?.items.length === 0}<Lazy load={() => import('../home/NoAlbums.svelte')} />{/if}
+{#if newest.value && live.parts}<live.parts.OpenSessions />{/if}
 {#if newest.value}<Listening />{/if}
 
 {#each played as { order, answer } (order)}

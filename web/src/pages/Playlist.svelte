@@ -24,6 +24,7 @@
   import { orders, viewOf, type Order } from '../playlists/view';
   import { go } from '../router.svelte';
   import { session } from '../session.svelte';
+  import { watch } from '../together/live.svelte';
   import { attempt } from '../ui/attempt';
   import { confirmAction, openDialog } from '../ui/dialogs.svelte';
   import Hero from '../ui/Hero.svelte';
@@ -46,6 +47,7 @@
   const shown = $derived(viewOf(playlist?.entries ?? [], words, order, language()));
   /** `nextKey` of a queue made from the head. It gets the rest too, unless other songs have been queued since. */
   let headQueued: number | null = null;
+  let refreshes = 0;
   let editing = $state(false);
   let saving: Promise<unknown> = Promise.resolve();
 
@@ -70,6 +72,27 @@
     );
     if (!answer.value) headQueued = player.queue.nextKey;
   }
+
+  /** Shows what others have changed. An edit made meanwhile must not be undone, so it waits for that and reads again. */
+  async function refresh(playlistId: string): Promise<void> {
+    const [turn, edits] = [(refreshes += 1), saving];
+    await edits;
+    if (turn !== refreshes) return;
+    try {
+      const whole = await api.playlist(playlistId);
+      if (turn !== refreshes) return;
+      if (edits === saving) answer.value = whole;
+      else await refresh(playlistId);
+    } catch (error) {
+      if (error instanceof ApiError && [403, 404].includes(error.status))
+        [head, answer.value, answer.error] = [null, null, error];
+    }
+  }
+  // A long playlist is not read twice just in case.
+  watch(
+    () => playlist?.id,
+    (first) => (first && head) || refresh(id),
+  );
 
   // A downloaded playlist follows its changes whenever it is opened online.
   $effect(() => {

@@ -28,6 +28,7 @@ const lazyPages: Record<string, Load> = {
   '/playlist/{id}/rules': () => import('./SmartPlaylist.svelte'),
   '/favorites': () => import('./Ranked.svelte'),
   '/history': () => import('./Ranked.svelte'),
+  '/listen/{host}': () => import('./Listen.svelte'),
   '/stations': () => import('./Stations.svelte'),
   '/kept': () => import('./Kept.svelte'),
   '/upload': () => import('./Upload.svelte'),

@@ -6,6 +6,9 @@ import { reportPlays, type Play } from '../api/personal';
 const waitingMax = 5_000;
 const batch = 100;
 const countsAfterS = 240;
+const lateStartS = 3;
+
+const neededS = (durationS: number) => Math.min(durationS / 2, countsAfterS);
 
 const keyFor = (user: string) => `kadenza.plays.${user}`;
 
@@ -51,13 +54,26 @@ export class PlayCounter {
     return Math.round(this.#heardS * 1000);
   }
 
+  /** Takes a position that was reached in silence. A step back is left to `observe`, as it may be a new play. */
+  skipTo(timeS: number): void {
+    this.#timeS = Math.max(this.#timeS, timeS);
+  }
+
+  /** The user's other device has played the entry up to here, and has counted it if that was enough. */
+  takeOver(key: number, timeS: number, durationS: number): void {
+    this.#counted = (key === this.#key && this.#counted) || timeS >= neededS(durationS);
+    [this.#key, this.#timeS, this.#heardS] = [key, timeS, timeS];
+  }
+
   /** Takes the position of a queue entry; true once per play. */
   observe(key: number, timeS: number, durationS: number): boolean {
     const stepS = timeS - this.#timeS;
-    if (key !== this.#key || (stepS < -1 && timeS < 1)) [this.#key, this.#heardS, this.#counted] = [key, 0, false];
+    // In a session, a song that repeats may begin a little late.
+    const restarted = stepS < -1 && timeS < (this.#timeS > durationS - lateStartS ? lateStartS : 1);
+    if (key !== this.#key || restarted) [this.#key, this.#heardS, this.#counted] = [key, 0, false];
     else if (stepS > 0 && stepS < 2) this.#heardS += stepS;
     this.#timeS = timeS;
-    if (this.#counted || this.#heardS === 0 || this.#heardS < Math.min(durationS / 2, countsAfterS)) return false;
+    if (this.#counted || this.#heardS === 0 || this.#heardS < neededS(durationS)) return false;
     return (this.#counted = true);
   }
 }

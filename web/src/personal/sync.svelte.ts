@@ -10,6 +10,7 @@ import { learnNodes } from '../library/other_nodes';
 import { player } from '../player/player.svelte';
 import { session } from '../session.svelte';
 import { station } from '../stations/station.svelte';
+import { live } from '../together/live.svelte';
 import { closeDialog } from '../ui/dialogs.svelte';
 import { annotations } from './annotations.svelte';
 import { PlayCounter, recordPlay, sendPlays } from './plays';
@@ -29,8 +30,8 @@ function client(): string {
 
 let elsewhere = $state.raw<SavedQueue | null>(null);
 
-/** The queue that the listener last played on another device, unless it was dismissed. */
-export const queueElsewhere = () => elsewhere;
+/** The queue that the listener last played on another device, unless it was dismissed or that device still plays. */
+export const queueElsewhere = () => (player.shared || live.parts?.playsElsewhere() ? null : elsewhere);
 
 export function dismissQueueElsewhere(): void {
   localStorage.setItem(dismissedKey, elsewhere?.changed ?? '');
@@ -45,13 +46,19 @@ async function readQueue(): Promise<void> {
 }
 
 function writeQueue(): void {
-  const { entries, index } = player.queue;
+  const { queue, timeS } = player.own;
+  const { entries, index } = queue;
   if (index < 0) return;
   const from = Math.max(0, Math.min(index - songsMax / 10, entries.length - songsMax));
   const songs = entries.slice(from, from + songsMax).map(({ song }) => song.id);
-  saveQueue({ songs, current: index - from, position_ms: Math.round(player.timeS * 1000), client: client() }).catch(
-    () => {},
-  );
+  saveQueue({ songs, current: index - from, position_ms: Math.round(timeS * 1000), client: client() }).catch(() => {});
+}
+
+/** A session that is rejoined sets the restored queue aside, so the queue comes first. */
+async function openPlayer(user: string, closed: AbortSignal): Promise<void> {
+  await player.open(user);
+  live.parts = await import('../together').catch(() => undefined);
+  if (!closed.aborted) live.parts?.start(user, closed);
 }
 
 /** Call from the component that lives as long as `user` is signed in. */
@@ -67,11 +74,13 @@ export function startSync(user: string): void {
   const sendChanges = () => Promise.all([annotations.sync(), sendPlays(user)]);
 
   $effect(() => {
+    const closed = new AbortController();
     untrack(() => {
       annotations.open(user);
-      void player.open(user);
+      void openPlayer(user, closed.signal);
     });
     return () => {
+      closed.abort();
       annotations.close();
       station.stop();
       player.close();
@@ -86,11 +95,17 @@ export function startSync(user: string): void {
     return () => clearInterval(timer);
   });
   $effect(() => {
-    const { entry, timeS, durationS } = player;
+    const taken = player.shared?.takenOver;
+    if (taken) counter.takeOver(taken.entry.key, taken.timeS, taken.entry.song.duration_ms / 1000);
+  });
+  $effect(() => {
+    const { source, timeS, durationS, waiting } = player.playback;
+    const entry = source.entry();
+    if (player.shared && (!player.audible || waiting)) return counter.skipTo(timeS);
     if (entry && counter.observe(entry.key, timeS, durationS))
       untrack(() => recordPlay(user, { song: entry.song.id, time: Date.now() - counter.heardMs }));
   });
-  const playingSong = $derived(player.playing ? player.entry?.song.id : undefined);
+  const playingSong = $derived(player.audible ? player.playback.song?.id : undefined);
   $effect(() => {
     const song = playingSong;
     const timer = setTimeout(() => {
@@ -100,10 +115,11 @@ export function startSync(user: string): void {
     }, saveDelayMs);
     return () => clearTimeout(timer);
   });
+  const playsOwn = $derived(player.audible && (player.shared?.isHost ?? true));
   // Only a device that plays saves its queue, so opening the player does not overwrite another's.
   $effect(() => {
     void player.queue;
-    if (player.playing) {
+    if (playsOwn) {
       wasPlaying = true;
       elsewhere = null;
       const [soon, regularly] = [setTimeout(writeQueue, saveDelayMs), setInterval(writeQueue, saveEveryMs)];

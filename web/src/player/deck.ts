@@ -8,6 +8,9 @@ import type { Entry } from './queue';
 import { bitRateLimit, mp3, transcodingFor, type Transcoding } from './transcoding';
 
 const rampS = 0.02;
+/** An exact seek reads the file from its start. Beyond a short distance, it gets only this much time. */
+const exactSeekMs = 2_000;
+const shortScanBytes = 1e6;
 
 /** `best` splices where it can. The others are fallbacks: a plain element, a transcoded stream, and MP3. */
 export type Mode = 'best' | 'plain' | 'transcoded' | 'mp3';
@@ -25,9 +28,15 @@ export class Deck {
   #mode: Mode = 'best';
   /** Where in the song a transcoded stream starts. */
   #offsetS = 0;
+  #hasSeeked = false;
 
   /** `following` gives the queue's entry after another one. */
-  constructor(private readonly context: AudioContext, output: AudioNode, private readonly following: (entry: Entry) => Entry | null) {
+  constructor(
+    private readonly context: AudioContext,
+    output: AudioNode,
+    private readonly following: (entry: Entry) => Entry | null,
+    private readonly seeksExactly: () => boolean,
+  ) {
     this.element.preload = 'auto';
     this.#gain = context.createGain();
     context.createMediaElementSource(this.element).connect(this.#gain).connect(output);
@@ -68,8 +77,11 @@ export class Deck {
     const next = this.following(entry)?.song;
     this.#reset(entry);
     this.#mode = mode;
-    if (mode === 'best' && next && splices(song, next) && feedFor(song, atS)) {
+    this.#hasSeeked = atS > 0;
+    const gapless = mode === 'best' && next && splices(song, next) && feedFor(song, atS);
+    if (gapless || this.#remuxesToSeek(atS)) {
       this.#splicer = new Splicer(this.element, entry, atS, this.following);
+      if (!gapless && (song.size * atS * 1000) / song.duration_ms > shortScanBytes) this.#estimateIfSlow(atS);
     } else {
       const canPlay = (type: string) => this.element.canPlayType(type) !== '';
       if (mode === 'mp3') this.transcoding = mp3(bitRateLimit());
@@ -107,9 +119,30 @@ export class Deck {
   /** Streams have no byte ranges, so seeking in them can start a new one, which leaves the element paused. */
   seek(seconds: number): void {
     const target = seconds + this.#originS;
+    this.#hasSeeked = true;
     if (this.transcoding) this.reload(seconds, this.retryMode);
-    else if (this.#splicer && this.#bufferedUntil(target) === null) this.reload(seconds, 'best');
+    else if (this.#splicer ? this.#bufferedUntil(target) === null : this.#remuxesToSeek(seconds)) this.reload(seconds, 'best');
     else this.element.currentTime = target;
+  }
+
+  /** An element only estimates a position in a variable bit rate MP3, and can miss it by seconds without telling. */
+  #remuxesToSeek(atS: number): boolean {
+    return this.#mode === 'best' && this.song?.format === 'mp3' && this.seeksExactly() && feedFor(this.song, atS) !== null;
+  }
+
+  /** The element has estimated its position, and it has to be exact now. */
+  get needsExactSeek(): boolean {
+    return this.#hasSeeked && !this.#splicer && !this.transcoding && this.#remuxesToSeek(this.timeS);
+  }
+
+  #estimateIfSlow(atS: number): void {
+    const splicer = this.#splicer;
+    setTimeout(() => {
+      const { paused, buffered } = this.element;
+      if (splicer !== this.#splicer || buffered.length > 0) return;
+      this.reload(atS, 'plain');
+      if (!paused) this.element.play().catch(() => {});
+    }, exactSeekMs);
   }
 
   /** Moves on if a spliced stream has reached its next song, and says so. */

@@ -6,7 +6,7 @@ import type { Player } from './player.svelte';
 const session = globalThis.navigator?.mediaSession as MediaSession | undefined;
 const skipS = 10;
 
-export function connect(player: Pick<Player, 'play' | 'pause' | 'stop'> & Partial<Pick<Player, 'next' | 'previous' | 'seek' | 'timeS'>>): void {
+export function connect(player: Pick<Player, 'play' | 'pause' | 'stop'> & Partial<Pick<Player, 'next' | 'previous' | 'seek' | 'timeS' | 'pauseByMediaKey'>>): void {
   const on = (action: MediaSessionAction, handler?: MediaSessionActionHandler) => {
     try {
       session?.setActionHandler(action, handler ?? null);
@@ -15,7 +15,7 @@ export function connect(player: Pick<Player, 'play' | 'pause' | 'stop'> & Partia
     }
   };
   on('play', () => player.play());
-  on('pause', () => player.pause());
+  on('pause', () => (player.pauseByMediaKey ?? player.pause).call(player));
   on('stop', () => player.stop());
   on('nexttrack', player.next?.bind(player));
   on('previoustrack', player.previous?.bind(player));

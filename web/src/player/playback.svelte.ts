@@ -29,6 +29,8 @@ export interface Source {
   following(after: Entry | null): Entry | null;
   /** Whether the entry has a neighbour from the same album. */
   inAlbum(key: number | null): boolean;
+  /** Whether a seek must land on its target, even if that takes longer. */
+  seeksExactly?(): boolean;
   /** This entry has begun, by `begin()` or as the following one. */
   entered(key: number): void;
   /** The entry has ended, and no other was joined to it. */
@@ -36,8 +38,10 @@ export interface Source {
   started(): void;
   sounding(): void;
   paused(): void;
+  /** The browser wants a gesture before it plays. */
+  blocked?(): void;
   /** A few times a second while a song is loaded. */
-  tick(): void;
+  tick?(): void;
   /** These two return whether another entry plays instead. */
   skip(failure: Failure): boolean;
   skipToDownload(): boolean;
@@ -70,10 +74,44 @@ export class Playback {
       this.timeS === 0 && (!kept.has(this.song!.id) || this.#deck!.fellBack) && this.source.skipToDownload(),
   });
 
-  constructor(private readonly source: Source) {}
+  source: Source;
+
+  constructor(source: Source) {
+    this.source = $state.raw(source);
+  }
 
   get song(): Song | null {
     return this.source.entry()?.song ?? null;
+  }
+
+  /** `timeS` is updated only a few times a second. */
+  get exactTimeS(): number {
+    const deck = this.#deck;
+    return deck && deck.key === this.source.entry()?.key && this.trouble === 'none' ? deck.timeS : this.timeS;
+  }
+
+  /** Whether the song is neither loading nor seeking. */
+  get ready(): boolean {
+    const element = this.#deck?.element;
+    return (
+      !!element &&
+      this.trouble === 'none' &&
+      !element.seeking &&
+      element.readyState >= HTMLMediaElement.HAVE_FUTURE_DATA
+    );
+  }
+
+  get graphRuns(): boolean {
+    return this.#context?.state === 'running';
+  }
+
+  get outputLatencyS(): number {
+    return this.#context?.outputLatency ?? 0;
+  }
+
+  /** Whether a seek ahead to this position needs no new request. */
+  hasBuffered(seconds: number): boolean {
+    return !!this.#deck && !this.#deck.transcoding && seconds < this.#deck.bufferedS;
   }
 
   play(): void {
@@ -156,7 +194,9 @@ export class Playback {
     this.#output = this.#context.createGain();
     this.#output.gain.value = this.#outputGain;
     this.#output.connect(this.#context.destination);
-    this.#decks = [0, 1].map(() => new Deck(this.#context!, this.#output!, (entry) => this.source.following(entry)));
+    const following = (entry: Entry): Entry | null => this.source.following(entry);
+    const seeksExactly = (): boolean => this.source.seeksExactly?.() ?? false;
+    this.#decks = [0, 1].map(() => new Deck(this.#context!, this.#output!, following, seeksExactly));
     for (const deck of this.#decks) {
       deck.element.addEventListener('progress', () => deck === this.#deck && (this.#progressAt = performance.now()));
       deck.element.addEventListener('ended', () => deck === this.#deck && this.#ended());
@@ -200,6 +240,7 @@ export class Playback {
     const entry = this.source.entry();
     if (!entry) return;
     this.unlock();
+    this.#handover = void clearTimeout(this.#handover);
     for (const deck of this.#decks) deck.element.pause();
     if (atS === 0 && this.#isPrefetched(entry)) {
       this.#deck!.unload();
@@ -241,7 +282,9 @@ export class Playback {
     this.#progressAt = performance.now();
     deck.element.play().catch((error: DOMException) => {
       // AbortError: something else was loaded meanwhile. Failures to load come as "error" events.
-      if (error.name === 'NotAllowedError') this.pause();
+      if (error.name !== 'NotAllowedError') return;
+      this.source.blocked?.();
+      this.pause();
     });
     media.showState(this);
   }
@@ -266,8 +309,9 @@ export class Playback {
       this.durationS = deck.durationS;
       this.bufferedS = deck.bufferedS;
     }
-    this.source.tick();
+    this.source.tick?.();
     if (!this.playing) return;
+    if (this.ready && deck.needsExactSeek) return this.seek(deck.timeS);
     if (performance.now() - this.#progressAt > stallMs)
       return this.#isPausedFromOutside ? this.pause() : this.#failed();
     if (deck.continues || this.#isCutOff(deck.durationS)) return;

@@ -15,6 +15,8 @@ export interface Entry {
    * keep their order and play first, whatever happens to the list. Radio entries come last.
    */
   origin?: 'chosen' | 'radio';
+  /** In a session with friends. */
+  addedBy?: string;
 }
 
 export interface RadioSeed {
@@ -54,6 +56,13 @@ export const lengthMax = 10_000;
 export const restPageSize = 200;
 
 export const currentEntry = (queue: Queue): Entry | null => queue.entries[queue.index] ?? null;
+
+/** Whether the entry has a neighbour from the same album. */
+export function inAlbum(entries: Entry[], key: number | null): boolean {
+  const at = entries.findIndex((entry) => entry.key === key);
+  const [before, album, after] = [at - 1, at, at + 1].map((index) => entries[index]?.song.album_id);
+  return !!album && (album === before || album === after);
+}
 
 function shuffled<T>(items: readonly T[], random: Random): T[] {
   const result = [...items];

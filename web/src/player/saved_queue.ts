@@ -32,8 +32,15 @@ const migrated = migrate().catch(() => {});
 export class SavedQueue {
   #last: Saved | null = null;
   #revision = 0;
+  /** The stored position, as this tab last read or wrote it. */
+  #known: string | null = null;
 
   constructor(private readonly user: string) {}
+
+  /** Another tab has saved since. */
+  get isOutdated(): boolean {
+    return localStorage.getItem(this.#positionKey) !== this.#known;
+  }
 
   async load(): Promise<Saved | null> {
     await migrated;
@@ -44,6 +51,7 @@ export class SavedQueue {
       const { index, timeS } =
         position && position.revision === saved.revision ? position : { index: saved.queue.index, timeS: saved.timeS };
       this.#revision = saved.revision ?? 0;
+      this.#known = localStorage.getItem(this.#positionKey);
       return (this.#last = { queue: { ...emptyQueue, ...saved.queue, index }, timeS });
     } catch {
       return null;
@@ -64,6 +72,7 @@ export class SavedQueue {
     try {
       const position: Position = { revision: this.#revision, index: queue.index, timeS };
       localStorage.setItem(this.#positionKey, JSON.stringify(position));
+      this.#known = JSON.stringify(position);
     } catch {
       // Full storage must not stop playback.
     }

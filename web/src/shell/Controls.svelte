@@ -16,18 +16,18 @@
 
 <div class:large>
   <button class="icon extra" aria-label={t('player.shuffle')} title={t('player.shuffle')} aria-pressed={player.queue.unshuffled !== null}
-    onclick={() => player.toggleShuffle()}><Shuffle size={19} /></button>
-  <button class="icon back" aria-label={t('player.previous')} title={t('player.previous')} onclick={() => player.previous()}>
+    disabled={!player.mayControl} onclick={() => player.toggleShuffle()}><Shuffle size={19} /></button>
+  <button class="icon back" aria-label={t('player.previous')} title={t('player.previous')} disabled={!player.mayControl} onclick={() => player.previous()}>
     <SkipBack size={22} fill="currentColor" /></button>
   <button class="play" aria-label={t(player.playing ? 'player.pause' : 'player.play')} onclick={() => player.toggle()}>
     {#if player.playing && player.waiting}<LoaderCircle class="spin" size={24} />
     {:else if player.playing}<Pause size={24} fill="currentColor" strokeWidth={1} />
     {:else}<Play class="nudge" size={24} fill="currentColor" />{/if}
   </button>
-  <button class="icon" aria-label={t('player.next')} title={t('player.next')} onclick={() => player.next()}>
+  <button class="icon" aria-label={t('player.next')} title={t('player.next')} disabled={!player.mayControl} onclick={() => player.next()}>
     <SkipForward size={22} fill="currentColor" /></button>
   <button class="icon extra" class:on={player.queue.repeat !== 'off'} aria-label={t(`player.repeat.${player.queue.repeat}`)}
-    title={t(`player.repeat.${player.queue.repeat}`)} onclick={() => player.cycleRepeat()}>
+    title={t(`player.repeat.${player.queue.repeat}`)} disabled={!player.mayControl} onclick={() => player.cycleRepeat()}>
     {#if player.queue.repeat === 'one'}<RepeatOne size={19} />{:else}<Repeat size={19} />{/if}</button>
 </div>
 

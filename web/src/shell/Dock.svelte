@@ -9,6 +9,7 @@
   import { movementFirst } from '../library/works';
   import Favorite from '../personal/Favorite.svelte';
   import { player } from '../player/player.svelte';
+  import { live } from '../together/live.svelte';
   import ArtistLinks from '../ui/ArtistLinks.svelte';
   import Cover from '../ui/Cover.svelte';
   import Waveform from '../ui/Waveform.svelte';
@@ -19,6 +20,7 @@
   let { onopen, onqueue, queueShown }: { onopen: () => void; onqueue?: () => void; queueShown?: boolean } = $props();
 
   const song = $derived(player.song!);
+  const elsewhere = $derived(live.parts?.statusText());
   let hue = $state<number | null>(null);
 </script>
 
@@ -35,6 +37,7 @@
       <button class="title cut" onclick={onopen}>{movementFirst(song.title)}</button>
       <span class="cut small" role="status">
         {#if player.trouble !== 'none'}<span class="trouble">{t(`trouble.${player.trouble}`)}</span>
+        {:else if elsewhere}<span class="trouble">{elsewhere}</span>
         {:else}<span class="artist"><ArtistLinks {song} /></span>{/if}
       </span>
     </div>
@@ -47,7 +50,7 @@
     <span class="figures small">{clock(player.durationS)}</span>
   </div>
   <div class="more">
-    {#if !access.share}<Favorite kind="songs" id={song.id} /><SleepMenu />{/if}
+    {#if !access.share}<Favorite kind="songs" id={song.id} />{#if player.shared?.sounds !== false}<SleepMenu />{/if}{/if}
     <Volume />
     {#if onqueue}<button class="icon" aria-label={t('queue.label')} title={t('queue.label')} aria-pressed={queueShown} onclick={onqueue}><ListMusic size={20} /></button>
     {:else}<button class="icon" aria-label={t('player.open')} title={t('player.open')} onclick={onopen}><ChevronUp size={22} /></button>{/if}

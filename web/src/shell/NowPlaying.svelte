@@ -9,6 +9,7 @@
   import Favorite from '../personal/Favorite.svelte';
   import { player } from '../player/player.svelte';
   import { current } from '../router.svelte';
+  import { live } from '../together/live.svelte';
   import ArtistLinks from '../ui/ArtistLinks.svelte';
   import Cover from '../ui/Cover.svelte';
   import { phone, wide } from '../ui/screen';
@@ -48,7 +49,7 @@
   <header>
     <button class="icon" aria-label={t('player.close')} onclick={() => dialog.close()}><ChevronDown size={26} /></button>
     <span class="muted cut">{song.album}</span>
-    <div class="tools">{#if !access.share}<Favorite kind="songs" id={song.id} /><SleepMenu /><SongMenu {song} />{/if}</div>
+    <div class="tools">{#if live.parts}<live.parts.DevicesButton />{/if}{#if !access.share}<Favorite kind="songs" id={song.id} />{#if player.shared?.sounds !== false}<SleepMenu />{/if}<SongMenu {song} />{/if}</div>
   </header>
   <div class="stage">
     <div class="now">
@@ -68,7 +69,7 @@
         <Waveform values={player.facts?.waveform ?? []} timeS={player.timeS} durationS={player.durationS} bufferedS={player.bufferedS}
           height={compact ? 38 : 52} onseek={(seconds) => player.seek(seconds)} />
         <p class="times figures muted small"><span>{clock(player.timeS)}</span>
-          <span role="status">{player.trouble === 'none' ? '' : t(`trouble.${player.trouble}`)}</span>
+          <span role="status">{player.trouble === 'none' ? live.parts?.statusText() : t(`trouble.${player.trouble}`)}</span>
           <span>{clock(player.durationS)}</span></p>
       </div>
       <div class="controls"><Controls large /></div>
@@ -124,7 +125,7 @@
   }
   header {
     display: grid;
-    grid-template-columns: minmax(40px, 1fr) minmax(0, auto) minmax(120px, 1fr);
+    grid-template-columns: minmax(40px, 1fr) minmax(0, auto) minmax(160px, 1fr);
     align-items: center;
     height: var(--header);
     padding: 0 clamp(10px, 2vw, 26px);

@@ -68,7 +68,7 @@
 
   // The list captures the pointer, because the dragged row leaves the page when it scrolls out of view.
   function grab(event: PointerEvent, key: number) {
-    if (event.button !== 0) return;
+    if (event.button !== 0 || !player.mayControl) return;
     list.setPointerCapture(event.pointerId);
     drag = { key, y: event.clientY, to: null };
     requestAnimationFrame(() => scrollAtEdges(scroller()));
@@ -117,7 +117,7 @@
   <span class="toolbar">
     {#if from > 0}<button class="chip" onclick={() => (showsPlayed = true)}>{t('queue.played')}</button>{/if}
     <button class="chip" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs: entries.map(({ song }) => song) })}>{t('playlist.add')}</button>
-    {#if left.length > 0}<button class="chip" onclick={() => player.clear()}>{t('queue.clear')}</button>{/if}
+    {#if left.length > 0 && (player.shared?.isHost ?? true)}<button class="chip" onclick={() => player.clear()}>{t('queue.clear')}</button>{/if}
   </span>
 </div>
 <ol bind:this={list} aria-label={t('queue.label')} style:height="{topOf(entries.length)}px"
@@ -137,12 +137,12 @@
       <span class="names">
         <button class="cut" class:playing aria-current={playing || undefined} onclick={() => player.playEntry(entry.key)}
           aria-label={t('song.play', { title: movementFirst(entry.song.title), artist: entry.song.artist })}>{movementFirst(entry.song.title)}</button>
-        <span class="cut muted small">{entry.song.artist}</span>
+        <span class="cut muted small">{#if entry.addedBy}<span>{t('together.added_by', { user: entry.addedBy })}</span>{' · '}{/if}{entry.song.artist}</span>
       </span>
       <span class="figures muted small time">{clock(entry.song.duration_ms / 1000)}</span>
       <span class="tools">
-        <button class="icon" aria-label={t('queue.remove', { title: entry.song.title })} onclick={() => player.remove(entry.key)}><X size={17} /></button>
-        <button class="icon handle" aria-label={t('playlist.move', { title: entry.song.title })} title={t('playlist.move.how')}
+        <button class="icon" aria-label={t('queue.remove', { title: entry.song.title })} disabled={player.shared?.mayRemove(entry.key) === false} onclick={() => player.remove(entry.key)}><X size={17} /></button>
+        <button class="icon handle" aria-label={t('playlist.move', { title: entry.song.title })} title={t('playlist.move.how')} disabled={!player.mayControl}
           onpointerdown={(event) => grab(event, entry.key)} onkeydown={(event) => moveByKey(event, at)}><Grip size={18} /></button>
       </span>
     </li>

@@ -10,6 +10,7 @@
   import { closeOnBack, refreshPage } from '../router.svelte';
   import { session } from '../session.svelte';
   import { station } from '../stations/station.svelte';
+  import { live } from '../together/live.svelte';
   import { currentDialog } from '../ui/dialogs.svelte';
   import Lazy from '../ui/Lazy.svelte';
   import { roomy } from '../ui/screen';
@@ -55,6 +56,7 @@
 <Sidebar />
 <div class="side" class:beside={queueShown}>
   <TopBar />
+  {#if live.parts}<live.parts.SessionBar />{/if}
   {#if !connection.reachable}<p class="offline" role="status"><Unreachable /></p>
   {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
   <main id="main" tabindex="-1" class:docked={player.song || station.current}>{@render children()}</main>

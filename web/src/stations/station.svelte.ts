@@ -21,7 +21,7 @@ class StationPlayer {
 
   play(wanted = this.current): void {
     if (!wanted) return;
-    player.pause();
+    player.pauseHere();
     const element = (this.#element ??= this.#prepare());
     this.#tabs!.postMessage('playing');
     [this.current, this.state] = [wanted, 'connecting'];
@@ -58,7 +58,8 @@ class StationPlayer {
   }
 
   applyVolume(): void {
-    if (this.#element) [this.#element.volume, this.#element.muted] = [player.volume ** 2, player.muted];
+    if (this.#element)
+      [this.#element.volume, this.#element.muted] = [player.deviceVolume ** 2, player.deviceVolume === 0];
   }
 
   #prepare(): HTMLAudioElement {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+import { hasRoute } from '../api/older_nodes';
 import type { NodeBook } from './node_book';
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
@@ -8,6 +9,7 @@ export const firstAnswerMs = 4_000;
 export const lastAnswerMs = 35_000;
 /** How long a node may be silent before the untried addresses are probed. */
 const scoutAfterMs = 2_000;
+const defaultWaitS = 25;
 
 export interface Ask {
   /** Path and query, the same on every node. */
@@ -28,6 +30,8 @@ export interface Answered {
   /** Ends the answer's body. */
   abort: () => void;
 }
+
+type Check = (response: Response) => boolean | Promise<boolean>;
 
 /** The node lives but cannot serve this: another may. */
 const worthAnother = (status: number) => status === 502 || status === 503 || status === 504;
@@ -86,7 +90,7 @@ export async function askNodes(
   book: NodeBook,
   fetcher: Fetch,
   ask: Ask,
-  good: (response: Response) => boolean = () => true,
+  good: Check = () => true,
 ): Promise<Answered | undefined> {
   const tried = new Set<string>();
   const timer = setTimeout(() => scout(book, fetcher, ask, tried), scoutAfterMs);
@@ -97,11 +101,31 @@ export async function askNodes(
   }
 }
 
+/**
+ * A long poll. The best node gets the poll's waiting time on top of the usual, and its latency is not measured. If it
+ * fails, the others are asked to answer at once, so that a dead address does not cost a whole wait.
+ */
+export async function askWaiting(book: NodeBook, fetcher: Fetch, ask: Ask): Promise<Answered | undefined> {
+  const [path, search] = ask.path.split('?');
+  const query = new URLSearchParams(search);
+  const waitMs = 1000 * Number(query.get('wait') ?? defaultWaitS);
+  if (waitMs > 0 && !ask.signal?.aborted) {
+    const [node] = book.order();
+    const answered = await askOne(fetcher, node, ask, waitMs + firstAnswerMs).catch(() => undefined);
+    if (ask.signal?.aborted) return answered;
+    if (answered && !worthAnother(answered.response.status) && (await hasRoute(answered.response))) return answered;
+    answered?.abort();
+    book.failed(node);
+  }
+  query.set('wait', '0');
+  return askNodes(book, fetcher, { ...ask, path: `${path}?${query}` }, hasRoute);
+}
+
 async function askInTurn(
   book: NodeBook,
   fetcher: Fetch,
   ask: Ask,
-  good: (response: Response) => boolean,
+  good: Check,
   tried: Set<string>,
 ): Promise<Answered | undefined> {
   let second: Answered | undefined;
@@ -118,8 +142,13 @@ async function askInTurn(
     const asked = performance.now();
     try {
       const answered = await askOne(fetcher, node, ask, hasNext && !ask.once ? firstAnswerMs : (ask.timeoutMs ?? lastAnswerMs));
+      // A node that is cut off may not know a recent login, and its refusal would sign the listener out.
+      if (answered.response.status === 401 && second?.response.status === 503) {
+        answered.abort();
+        continue;
+      }
       book.succeeded(node, performance.now() - asked);
-      if (ask.once || (!worthAnother(answered.response.status) && good(answered.response))) {
+      if ((ask.once || !worthAnother(answered.response.status)) && (await good(answered.response))) {
         second?.abort();
         return answered;
       }

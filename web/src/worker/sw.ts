@@ -2,10 +2,11 @@
 /// <reference lib="webworker" />
 // The middleware of the browser: pages ask their own origin, and this worker finds a node that answers. It also keeps
 // the page itself, and the songs kept by the listener, for the time when no node can be reached.
+import { hasRoute } from '../api/older_nodes';
 import type { Network } from '../api/types';
 import { setSetting, setting } from '../storage/database';
 import { keptAudio, keptCover, keptDetails } from '../storage/kept';
-import { askNodes, withoutRefusedPrefer, type Ask } from './forward';
+import { askNodes, askWaiting, withoutRefusedPrefer, type Ask } from './forward';
 import type { FromWorker, ToWorker } from './messages';
 import { addressesIn, NodeBook } from './node_book';
 import { answerFrom } from './range';
@@ -29,6 +30,7 @@ let offlineMode = false;
 async function remember(): Promise<void> {
   token = (await setting('session'))?.token ?? '';
   offlineMode = token !== '' && ((await setting('offlineMode')) ?? false);
+  if (offlineMode || !token) waitingPoll?.abort();
   book.learn((await setting('nodes')) ?? []);
 }
 let remembering: Promise<void> | undefined;
@@ -100,6 +102,14 @@ const importTimeoutMs = 280_000;
 
 const forwardedFields = ['Authorization', 'Content-Type', 'Accept', 'Range', 'If-Range', 'If-None-Match', 'Prefer'];
 
+const sessionPaths = /^\/api\/v1\/(listening\/|me\/devices\/|songs\/lookup$)/;
+
+/** A session's commands carry ids. `attach` waits for another device, which must not count as the node's silence. */
+function isRepeatable(path: string, body: ArrayBuffer): boolean {
+  if (path.endsWith('/commands')) return (JSON.parse(new TextDecoder().decode(body)) as { action: string }).action !== 'attach';
+  return path.startsWith('/api/v1/session') || sessionPaths.test(path);
+}
+
 async function askOf(request: Request): Promise<Ask> {
   const { pathname, search } = new URL(request.url);
   const path = pathname.slice(basePath.length);
@@ -109,13 +119,14 @@ async function askOf(request: Request): Promise<Ask> {
     if (value !== null) headers[name] = value;
   }
   const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
+  const body = hasBody ? await request.arrayBuffer() : undefined;
   return {
     path: path + search,
-    once: (hasBody && !path.startsWith('/api/v1/session')) || path === '/api/v1/doctor' || path === '/api/v1/health',
+    once: (body && !isRepeatable(path, body)) || path === '/api/v1/doctor' || path === '/api/v1/health',
     timeoutMs: path === '/api/v1/me/import' ? importTimeoutMs : undefined,
     method: request.method,
     headers: authorised(headers),
-    body: hasBody ? await request.arrayBuffer() : undefined,
+    body,
     signal: request.signal,
   };
 }
@@ -149,15 +160,29 @@ async function cover(request: Request, id: string): Promise<Response> {
 
 async function api(request: Request): Promise<Response> {
   const ask = await askOf(request);
-  const answered = await askNodes(book, fetcher, ask);
+  const answered = await askNodes(book, fetcher, ask, sessionPaths.test(ask.path) ? hasRoute : undefined);
   if (!answered) return Response.error();
   if (ask.path === '/api/v1/network' && answered.response.ok) void answered.response.clone().json().then(take);
   return answered.response;
 }
 
+const eventsPath = '/api/v1/me/events';
+let waitingPoll: AbortController | undefined;
+
+/** Not every browser tells a worker that the page has aborted a request, so each poll also cancels the last. */
+async function poll(request: Request): Promise<Response> {
+  waitingPoll?.abort();
+  const controller = (waitingPoll = new AbortController());
+  request.signal.addEventListener('abort', () => controller.abort());
+  const answered = await askWaiting(book, fetcher, { ...(await askOf(request)), signal: controller.signal });
+  return answered?.response ?? Response.error();
+}
+
 async function answer(request: Request, path: string): Promise<Response> {
   await remembered();
   if (!offlineMode) probe();
+  if (path === eventsPath) return poll(request);
+  if (path.startsWith('/api/v1/me/devices/')) waitingPoll?.abort();
   const song = /^\/api\/v1\/songs\/([a-z2-7]{52})\/(audio|transcode|cover)$/.exec(path);
   if (request.method === 'GET' && song?.[2] === 'audio') return audio(request, song[1]);
   if (request.method === 'GET' && song?.[2] === 'transcode') return relayed(request, song[1]);
@@ -190,7 +215,8 @@ worker.addEventListener('fetch', (event) => {
   if (pathname.startsWith('/api/')) {
     if (isDownload(url) || isTrash(pathname)) return;
     event.respondWith(answer(request, pathname));
-    event.waitUntil(learn().catch(() => {}));
+    // An idle player costs its node nothing but the poll.
+    if (pathname !== eventsPath || url.searchParams.has('following')) event.waitUntil(learn().catch(() => {}));
   } else if (request.mode === 'navigate' || __SHELL__.includes(pathname)) {
     event.respondWith(shell(request));
   }

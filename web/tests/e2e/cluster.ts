@@ -7,13 +7,14 @@ export class Cluster {
   readonly nodes: KadenzaNode[] = [];
 
   /** `options` says how browsers reach the node of that name. */
-  constructor(private readonly options: (name: string) => NodeOptions = () => ({})) {}
+  constructor(private readonly options: (name: string, rpcPort: number) => NodeOptions = () => ({})) {}
 
   async add(): Promise<KadenzaNode> {
     const name = `node${this.nodes.length + 1}`;
-    const { args = [], ...reached } = this.options(name);
+    const rpcPort = await freePort();
+    const { args = [], ...reached } = this.options(name, rpcPort);
     const entry = this.nodes.length > 0 ? ['--join', this.nodes[0].invite()] : [];
-    const node = await KadenzaNode.start({ args: ['--rpc', `127.0.0.1:${await freePort()}`, '--name', name, ...entry, ...args], ...reached });
+    const node = await KadenzaNode.start({ args: ['--rpc', `127.0.0.1:${rpcPort}`, '--name', name, ...entry, ...args], ...reached });
     this.nodes.push(node);
     return node;
   }

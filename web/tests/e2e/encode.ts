@@ -16,8 +16,8 @@ function ffmpeg(args: string[], extension: string, input?: Buffer): Buffer {
 }
 
 /** A WAV file with one of FFmpeg's codecs, in the container of `extension`. */
-export const encodeAs = (wav: Buffer, codec: string, extension: string): Buffer =>
-  ffmpeg(['-f', 'wav', '-i', '-', '-c:a', codec], extension, wav);
+export const encodeAs = (wav: Buffer, codec: string, extension: string, ...options: string[]): Buffer =>
+  ffmpeg(['-f', 'wav', '-i', '-', '-c:a', codec, ...options], extension, wav);
 
 /** A WAV file in the format of `extension`; "alac" is ALAC in MP4. */
 export function encode(wav: Buffer, extension: string, tags: Record<string, string> = {}): Buffer {

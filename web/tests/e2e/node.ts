@@ -59,6 +59,15 @@ export interface NodeOptions {
   scheme?: 'http' | 'https';
   /** The name by which browsers reach it. */
   host?: string;
+  /** How far its wall clock is ahead. */
+  clockAheadS?: number;
+}
+
+/** The system tests' command prefix for a wrong wall clock. Builds in `folder`. */
+function faketime(folder: string, aheadS: number): string[] {
+  const script = 'import hosts, json, pathlib, sys; print(json.dumps(hosts.faketime(pathlib.Path(sys.argv[1]))))';
+  const prefix = execFileSync('/usr/bin/python3', ['-B', '-c', script, folder], { cwd: join(repository, 'tests/system'), encoding: 'utf8' });
+  return [...JSON.parse(prefix), `FAKETIME=+${aheadS}`];
 }
 
 export class KadenzaNode {
@@ -103,9 +112,10 @@ export class KadenzaNode {
 
   async launch(): Promise<void> {
     mkdirSync(join(this.home, 'config'), { recursive: true });
-    const { args = [], host } = this.options;
+    const { args = [], host, clockAheadS } = this.options;
     const reached = host ? ['--public-url', this.url] : [];
-    this.process = spawn(program, ['serve', '--data', this.data, '--http', `127.0.0.1:${this.port}`, ...reached, ...args], {
+    const [command, ...before] = [...(clockAheadS ? faketime(this.home, clockAheadS) : []), program];
+    this.process = spawn(command, [...before, 'serve', '--data', this.data, '--http', `127.0.0.1:${this.port}`, ...reached, ...args], {
       env: this.environment, stdio: ['ignore', 'pipe', 'pipe'],
     });
     const keep = (text: Buffer) => appendFileSync(join(this.home, 'node.log'), text);
@@ -125,6 +135,12 @@ export class KadenzaNode {
     this.process.kill('SIGKILL');
     await ended;
   }
+  /** Stops the process, so that its connections stay open and silent. */
+  async whileFrozen(action: () => Promise<void>): Promise<void> {
+    this.process!.kill('SIGSTOP');
+    await action().finally(() => this.process?.kill('SIGCONT'));
+  }
+
   async destroy(): Promise<void> {
     await this.kill();
     rmSync(this.home, { recursive: true, force: true });

@@ -131,6 +131,11 @@ describe('plays', () => {
     expect(counted(1, [0, 1, 9, 10])).toEqual([]);
     expect(counted(2, [0, 1, 2, 3, 4, 5, 6, 7])).toEqual([5]);
     expect(counted(2, [0, 1, 2, 3, 4, 5])).toEqual([5]);
+    expect(counted(2, [9.8, 1.5, 3, 4, 5, 6, 7]), 'a repetition that starts late').toEqual([7]);
+    counter.takeOver(3, 4, 10);
+    expect(counted(3, [4, 5, 6])).toEqual([5]);
+    counter.takeOver(4, 5, 10);
+    expect(counted(4, [5, 6, 7, 8, 9, 10]), 'the other device has counted it').toEqual([]);
   });
   it('made offline are reported later, even beside one of a removed song', async () => {
     const stored = new Map<string, string>();

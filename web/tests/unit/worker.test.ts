@@ -2,7 +2,8 @@
 // The browser's middleware: which node is asked, and how a song survives its node.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { askNodes, withoutRefusedPrefer, type Ask, type Fetch } from '../../src/worker/forward';
+import { hasRoute } from '../../src/api/older_nodes';
+import { askNodes, askWaiting, withoutRefusedPrefer, type Ask, type Fetch } from '../../src/worker/forward';
 import { addressesIn, NodeBook } from '../../src/worker/node_book';
 import { answerFrom, parseContentRange, parseRange } from '../../src/worker/range';
 import { relay } from '../../src/worker/relay';
@@ -153,6 +154,10 @@ describe('small answers', () => {
     expect(answered?.node).toBe(third);
     expect(asked.map((one) => one.node)).toEqual([own, second, third]);
   });
+  it('do not end a login that only a fallback node refuses', async () => {
+    const { fetcher } = network({ [own]: node({ status: 503 }), [second]: node({ status: 401 }) });
+    expect((await askNodes(bookOf(second), fetcher, ask))?.response.status).toBe(503);
+  });
   it('that settle the matter are not asked for again', async () => {
     const { fetcher, asked } = network({ [own]: node({ status: 404 }), [second]: node() });
     expect((await askNodes(bookOf(second), fetcher, ask))?.response.status).toBe(404);
@@ -282,4 +287,44 @@ it('tells the nodes that it knew before the browser stopped it', async () => {
   const source = { postMessage: vi.fn() };
   await new Promise((waitUntil) => listeners.message({ data: { type: 'nodes' }, source, waitUntil }));
   expect(source.postMessage).toHaveBeenCalledWith({ type: 'nodes', urls: [own, second] });
+});
+
+it.each([
+  ['There is nothing at this URL.', second],
+  ['There is nothing at this address.', second],
+  ['This session is not open.', own],
+])('leaves a node for its 404 only if it lacks the route: %s', async (detail, node) => {
+  const fetcher: Fetch = async (url) => Response.json({ detail }, { status: url.startsWith(`${own}/api/v1/songs`) ? 404 : 200 });
+  for (const once of [false, true])
+    expect((await askNodes(bookOf(second), fetcher, { ...ask, once }, hasRoute))!.node).toBe(node);
+  expect((await askWaiting(bookOf(second), fetcher, { ...ask, path: `${ask.path}?wait=20` }))!.node).toBe(node);
+});
+
+describe('a long poll', () => {
+  const poll: Ask = { ...ask, path: '/api/v1/me/events?wait=20' };
+  /** The own node answers after `ownMs`, the others at once. Each answers with the URL that it was asked for. */
+  const answering = (ownMs: number): Fetch => (url, { signal }) =>
+    new Promise((resolve, reject) => {
+      setTimeout(() => resolve(new Response(url)), url.startsWith(own) ? ownMs : 0);
+      signal!.addEventListener('abort', reject);
+    });
+  beforeEach(() => void vi.useFakeTimers());
+  afterEach(() => void vi.useRealTimers());
+
+  it.each([
+    ['waits on its node', 20_000, `${own}/api/v1/me/events?wait=20`, own],
+    ['leaves a silent node, and does not wait on the next', 1e6, `${second}/api/v1/me/events?wait=0`, second],
+  ])('%s', async (_, ownMs, url, best) => {
+    const book = bookOf(second);
+    const asking = askWaiting(book, answering(ownMs), poll);
+    await vi.advanceTimersByTimeAsync(25_000);
+    expect([await (await asking)!.response.text(), book.order()[0]]).toEqual([url, best]);
+  });
+
+  it('blames no node when it is cancelled', async () => {
+    const [book, controller] = [bookOf(second), new AbortController()];
+    const asking = askWaiting(book, answering(1e6), { ...poll, signal: controller.signal });
+    controller.abort();
+    expect([await asking, book.order()[0]]).toEqual([undefined, own]);
+  });
 });

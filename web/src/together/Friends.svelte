@@ -1,0 +1,96 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  Opens a session to friends, and shows who is in it. -->
+<script lang="ts">
+  import Headphones from '@lucide/svelte/icons/headphones';
+  import ListPlus from '@lucide/svelte/icons/list-plus';
+  import { isLocalLink } from '../api/link_scope';
+  import { hasRoute } from '../api/older_nodes';
+  import { ownNode } from '../base';
+  import { joined } from '../format';
+  import { t } from '../i18n/index.svelte';
+  import { isLoopback } from '../library/other_nodes';
+  import { middleware } from '../middleware.svelte';
+  import { attempt } from '../ui/attempt';
+  import CopyField from '../ui/CopyField.svelte';
+  import Switch from '../ui/Switch.svelte';
+  import Action from './Action.svelte';
+  import Row from './Row.svelte';
+  import type { Together } from './together.svelte';
+
+  const probeMs = 2_000;
+
+  let { together }: { together: Together } = $props();
+
+  const { session, user: me } = $derived(together);
+  const listens = $derived(together.followed?.isOutput ?? false);
+
+  /** A node that does not answer may still be reachable for friends. */
+  const hasSessions = (node: string): Promise<boolean> =>
+    fetch(`${node}/api/v1/me/events`, { signal: AbortSignal.timeout(probeMs) }).then(hasRoute, () => true);
+
+  /** At the address that most friends can reach. */
+  async function linkTo(host: string): Promise<string> {
+    const nodes = await middleware.nodes();
+    const path = `/listen/${encodeURIComponent(host)}`;
+    for (const node of [...nodes.filter((url) => !isLocalLink(url)), ...nodes.filter((url) => !isLoopback(url))])
+      if (node === ownNode || (await hasSessions(node))) return node + path;
+    return nodes[0] + path;
+  }
+</script>
+
+<h3>{t('together.friends')}</h3>
+{#if !session?.open}
+  <p class="muted">{t('together.about')}</p>
+  <div><Action primary text={t('together.start')} run={() => together.open()} /></div>
+{:else}
+  {@const { host } = session}
+  <ul aria-label={t('together.participants')}>
+    {#each session.participants as { user, device, online } (user)}
+      {@const doing = t(`together.state.${!online ? 'away' : device ? 'listening' : 'adding'}`)}
+      <Row
+        Icon={device ? Headphones : ListPlus}
+        name={user}
+        about={joined(user === host ? t('together.host') : '', doing)}
+        active={online && !!device}
+      >
+        {#if host === me && user !== me}
+          <Action
+            text={t('together.remove')}
+            label={t('together.remove.named', { user })}
+            run={() => together.send({ action: 'remove_guest', user })}
+          />
+        {/if}
+      </Row>
+    {/each}
+  </ul>
+  {#if host === me}
+    {#await linkTo(me) then value}<CopyField label={t('together.link')} {value} qr />{/await}
+    <Switch
+      label={t('together.add_only')}
+      about={t('together.add_only.about')}
+      checked={session.add_only}
+      onchange={(add_only) => attempt(() => together.send({ action: 'open', add_only }))}
+    />
+    <div class="toolbar">
+      {#if !together.followed && session.participants.some(({ online }) => online)}
+        <Action text={t('together.listen')} run={() => together.join(host, true)} />
+      {:else if !together.followed}
+        <Action primary text={t('together.start')} run={() => together.open()} />
+      {/if}
+      <Action text={t('together.end')} run={() => together.send({ action: 'end' })} />
+    </div>
+  {:else}
+    {#if session.add_only}<p class="muted">{t('together.add_only.notice')}</p>{/if}
+    <div class="toolbar">
+      <Action text={t(listens ? 'together.only_add' : 'together.listen')} run={() => together.join(host, !listens)} />
+      <Action text={t('together.leave')} run={() => together.leave()} />
+    </div>
+  {/if}
+{/if}
+
+<style>
+  h3 {
+    padding-top: 18px;
+    border-top: 1px solid var(--line);
+  }
+</style>

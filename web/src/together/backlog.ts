@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// A session holds only part of a long local queue. The device that loaded it keeps the remainder. Pure.
+import { upNext, type Entry, type Queue } from '../player/queue';
+import { entriesMax, type Command, type Session, type SessionEntry } from './api';
+import type { Schedule } from './timeline';
+
+/** Leaves room for what people add. */
+const loadedMax = entriesMax - 100;
+const playedKept = 100;
+const batch = 200;
+
+type Settings = Pick<Queue, 'rest' | 'radio' | 'unshuffled' | 'nextKey'>;
+
+export interface Backlog extends Settings {
+  before: Entry[];
+  after: Entry[];
+  /** The local entries that were sent, by their ids in the session. They keep their keys, so the decks play on. */
+  sent: ReadonlyMap<number, Entry>;
+}
+
+export const songIds = (entries: Entry[]): string[] => entries.map(({ song }) => song.id);
+
+const settingsOf = ({ rest, radio, unshuffled, nextKey }: Queue): Settings => ({ rest, radio, unshuffled, nextKey });
+
+const firstLoaded = ({ entries, index }: Queue): number =>
+  Math.max(0, Math.min(index - playedKept, entries.length - loadedMax));
+
+/** The command `id` that loads a queue into a session, and what is left over. */
+export function split(queue: Queue, atS: number, id: number): { command: Command; backlog: Backlog } {
+  const from = firstLoaded(queue);
+  const entries = queue.entries.slice(from, from + loadedMax);
+  const index = Math.max(0, queue.index - from);
+  const up_next = upNext({ ...queue, entries, index }).length;
+  const position_ms = Math.round(atS * 1000);
+  const [before, after] = [queue.entries.slice(0, from), queue.entries.slice(from + loadedMax)];
+  return {
+    command: { action: 'load', id, songs: songIds(entries), index, up_next, position_ms, repeat: queue.repeat },
+    backlog: { ...settingsOf(queue), before, after, sent: new Map(entries.map((entry, at) => [id + at, entry])) },
+  };
+}
+
+/** Where the stretch of the queue begins that has the most songs of the session, and how many it has. */
+function bestWindow(queue: Queue, entries: SessionEntry[]): { from: number; shared: number } {
+  const missing = new Map<string, number>();
+  for (const { song_id } of entries) missing.set(song_id, (missing.get(song_id) ?? 0) + 1);
+  const count = (id: string, step: number): number => missing.set(id, (missing.get(id) ?? 0) + step).get(id)!;
+  const distance = (from: number): number => Math.abs(from - firstLoaded(queue));
+  const songs = songIds(queue.entries);
+  let [best, shared] = [{ from: 0, shared: 0 }, 0];
+  songs.forEach((id, at) => {
+    if (count(id, -1) >= 0) shared += 1;
+    if (at >= entries.length && count(songs[at - entries.length], 1) > 0) shared -= 1;
+    const from = Math.max(0, at + 1 - entries.length);
+    if (shared > best.shared || (shared === best.shared && distance(from) < distance(best.from)))
+      best = { from, shared };
+  });
+  return best;
+}
+
+/**
+ * Finds a session's songs in the saved queue, as after a reload. People may have edited the session since, so it need
+ * only resemble a stretch of a long queue. A queue that fits into a session has no remainder.
+ */
+export function recover(queue: Queue, entries: SessionEntry[]): Backlog {
+  const { from, shared } = bestWindow(queue, entries);
+  const isPart = queue.entries.length > loadedMax && shared >= Math.max(playedKept, entries.length / 2);
+  const unpaired = new Map<string, SessionEntry[]>();
+  for (const entry of entries) unpaired.set(entry.song_id, [...(unpaired.get(entry.song_id) ?? []), entry]);
+  const paired = new Map<number, Entry>();
+  // An entry that was added in the session has its id as its key, and no other may get that key.
+  const pair = (entry: Entry): boolean => {
+    const same = unpaired.get(entry.song.id) ?? [];
+    let at = same.findIndex(({ id }) => id === entry.key);
+    if (at < 0) at = same.findIndex(({ up_next }) => !up_next || entry.origin === 'chosen');
+    if (at >= 0) paired.set(same.splice(at, 1)[0].id, entry);
+    return at >= 0;
+  };
+  const found = queue.entries.slice(from, from + entries.length).map(pair);
+  const after = queue.entries.slice(from + found.lastIndexOf(true) + 1).filter((entry) => !pair(entry));
+  const before = queue.entries.slice(0, from + Math.max(0, found.indexOf(true))).filter((entry) => !pair(entry));
+  const sent = new Map(entries.filter(({ id }) => paired.has(id)).map(({ id }) => [id, paired.get(id)!]));
+  const backlog = { ...settingsOf(queue), before, after, sent };
+  return isPart || sent.size === queue.entries.length ? backlog : emptied(backlog);
+}
+
+/**
+ * The commands that append the next songs of the backlog, the last with this `id`. Played entries make room and join
+ * the backlog, from where they come round again on repeat. `listed` are the entries of `session` as the player has them.
+ * The songs stay in `after` until the session has them.
+ */
+export function feed(
+  backlog: Backlog,
+  { entries, timeline }: Schedule,
+  listed: Entry[],
+  id: number,
+): { commands: Command[]; backlog: Backlog } {
+  const wraps = backlog.after.length === 0 && timeline.repeat === 'all';
+  const [before, after] = wraps ? [[], backlog.before] : [backlog.before, backlog.after];
+  const added = after.slice(0, batch);
+  if (added.length === 0) return { commands: [], backlog };
+  const dropped = entries.slice(0, Math.max(0, entries.length + added.length - loadedMax)).map((entry) => entry.id);
+  const commands: Command[] = dropped.length > 0 ? [{ action: 'remove', entries: dropped }] : [];
+  return {
+    commands: [...commands, { action: 'add', id, songs: songIds(added), place: 'end' }],
+    backlog: {
+      ...backlog,
+      before: [...without(before, listed), ...listed.slice(0, dropped.length)],
+      after,
+      sent: new Map([...backlog.sent, ...added.map((entry, at) => [id + at, entry] as const)]),
+    },
+  };
+}
+
+export function without(entries: Entry[], others: Entry[]): Entry[] {
+  const keys = new Set(others.map(({ key }) => key));
+  return entries.filter(({ key }) => !keys.has(key));
+}
+
+/** Drops the remainder once the last songs that were sent are gone: somebody has cleared or replaced the list. */
+export function checked(backlog: Backlog, { entries, from_app }: Pick<Session, 'entries' | 'from_app'>): Backlog {
+  if (backlog.before.length + backlog.after.length === 0 && !backlog.rest && !backlog.radio && !backlog.unshuffled)
+    return backlog;
+  const last = new Set([...backlog.sent.keys()].slice(backlog.after.length > 0 ? -50 : -3));
+  return !from_app && entries.some(({ id }) => last.has(id)) ? backlog : emptied(backlog);
+}
+
+export const emptied = (backlog: Backlog): Backlog => ({
+  ...backlog,
+  before: [],
+  after: [],
+  rest: null,
+  radio: null,
+  unshuffled: null,
+});
+
+/** The same on every device, so that two which continue the list after this entry do so once. */
+export const continuationId = (entry: number): number =>
+  1 + Number(BigInt.asUintN(51, BigInt(entry) * 0x9e3779b97f4a7c15n));

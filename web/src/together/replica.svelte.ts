@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { ApiError } from '../api/client';
+import { readSession, sendCommand, type Command, type Session } from './api';
+import { predict } from './timeline';
+
+/** For this long, a lower revision is taken for a late reply. After that it is what the nodes have. */
+const reorderMs = 4_000;
+/** Longer than the service worker waits before it tries another node. */
+const replyTimeoutMs = 5_000;
+
+interface Pending {
+  command: Command;
+  locally?: () => void;
+  condition?: (latest: Session) => boolean;
+}
+
+/** This tab's copy of a session: what the nodes last said, plus the expected effect of the commands under way. */
+export class Replica {
+  session: Session;
+
+  #confirmed: Session;
+  #confirmedAt = performance.now();
+  #deferred: ReturnType<typeof setTimeout> | undefined;
+  #pending: Pending[] = [];
+  #abandoned = false;
+  #sending: Promise<unknown> = Promise.resolve();
+
+  /** `noNode` may call `abandon`. */
+  constructor(
+    first: Session,
+    private readonly user: string,
+    private readonly on: { changed(): void; noNode(unreachable?: boolean): void },
+  ) {
+    this.session = $state.raw(first);
+    this.#confirmed = first;
+  }
+
+  get busy(): boolean {
+    return this.#pending.length > 0;
+  }
+
+  /** Whether something that a person did is under way. */
+  get used(): boolean {
+    return this.#pending.some(({ condition }) => !condition);
+  }
+
+  get confirmed(): Session {
+    return this.#confirmed;
+  }
+
+  async settled(): Promise<void> {
+    while (this.busy) await this.#sending;
+  }
+
+  /** Takes the session of a poll. */
+  receive(session: Session): void {
+    clearTimeout(this.#deferred);
+    const waitMs = this.#confirmedAt + reorderMs - performance.now();
+    if (session.revision < this.#confirmed.revision && waitMs > 0) {
+      this.#deferred = setTimeout(() => this.receive(session), waitMs);
+      return;
+    }
+    this.#confirm(session);
+    this.#show();
+  }
+
+  /**
+   * Commands go out in order. Of a run of seeks or volume changes that are still waiting, only the last is sent.
+   * `locally` does the same without a session, for a command that `predict` leaves to the node.
+   */
+  send(command: Command, locally?: () => void): Promise<void> {
+    return this.#enqueue({ command, locally });
+  }
+
+  /** For what a device does by itself. Its copy may be hours old after sleep, so this reads the session first. */
+  sendIf(command: Command, condition: (latest: Session) => boolean): Promise<void> {
+    return this.#enqueue({ command, condition });
+  }
+
+  #enqueue(pending: Pending): Promise<void> {
+    const { command, locally, condition } = pending;
+    this.#pending.push(pending);
+    this.#show();
+    const timer = locally && setTimeout(() => this.on.noNode(), replyTimeoutMs);
+    const sent = this.#sending.then(async () => {
+      try {
+        const { action } = command;
+        if (this.#abandoned || (['seek', 'volume'].includes(action) && this.#pending[1]?.command.action === action))
+          return;
+        if (condition) {
+          this.#confirmReply(await readSession(this.#confirmed.host));
+          if (this.#abandoned || !condition(this.#confirmed)) return;
+        }
+        this.#confirmReply(await sendCommand(this.#confirmed.host, command, this.#confirmed));
+      } catch (error) {
+        if (error instanceof ApiError && (error.unreachable || error.status >= 502)) this.on.noNode(error.unreachable);
+        if (!this.#abandoned) throw error;
+      } finally {
+        clearTimeout(timer);
+        this.#pending.shift();
+        this.#show();
+      }
+    });
+    this.#sending = sent.catch(() => {});
+    return sent;
+  }
+
+  /** The device has gone on by itself from the predicted state. Carries out the other waiting commands there. */
+  abandon(): void {
+    this.#abandoned = true;
+    for (const { locally } of this.#pending) locally?.();
+  }
+
+  #confirmReply(reply: Session): void {
+    if (reply.revision >= this.#confirmed.revision) this.#confirm(reply);
+  }
+
+  #confirm(session: Session): void {
+    const { queue_version, entries } = this.#confirmed;
+    this.#confirmed = session.queue_version === queue_version ? { ...session, entries } : session;
+    this.#confirmedAt = performance.now();
+  }
+
+  #show(): void {
+    this.session = this.#pending.reduce(
+      (session, { command }) => predict(session, command, this.user),
+      this.#confirmed,
+    );
+    this.on.changed();
+  }
+}

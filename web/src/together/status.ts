@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { t } from '../i18n/index.svelte';
+import { player } from '../player/player.svelte';
+import type { SessionControls } from './controls';
+import { current } from './current.svelte';
+import type { Together } from './together.svelte';
+
+/** Where the sound is, and what the listener can do about it. */
+export interface Status {
+  text: string;
+  /** Music should be heard, and is not. */
+  urgent?: boolean;
+  actions: { label: string; run: () => Promise<void> }[];
+}
+
+export function companyOf({ session: { open, host, participants }, isHost, me }: SessionControls): string {
+  if (!open) return '';
+  if (isHost) return t('together.hosting', { n: participants.length });
+  return t(me?.device ? 'together.listening_with' : 'together.adding_to', { host });
+}
+
+/** Shown beside the player's controls while they do not make sound here. */
+export function statusText(): string | undefined {
+  const together = current();
+  return together?.followed ? statusOf(together)?.text : undefined;
+}
+
+/** Of a host who has left guests in the session. */
+function absenceOf(together: Together): Status | null {
+  const [host, ...guests] = together.session?.participants ?? [];
+  if (!together.presence.connected || host?.online || !guests.some(({ online }) => online)) return null;
+  return {
+    text: t('together.absent'),
+    actions: [{ label: t('together.listen'), run: () => together.join(host.user, true) }],
+  };
+}
+
+export const playsElsewhere = (): boolean => !!current()?.others.some(({ playing }) => playing);
+
+export function statusOf(together: Together): Status | null {
+  const { followed } = together;
+  if (!followed) {
+    const device = together.others.find(({ playing }) => playing);
+    if (!device || player.playing) return absenceOf(together);
+    const actions = [
+      { label: t('devices.play_here'), run: () => together.playHere(device) },
+      { label: t('devices.control'), run: () => together.control(device) },
+    ];
+    return { text: t('devices.playing_on', { name: together.nameOf(device) }), actions };
+  }
+  const { interruption } = followed.source;
+  if (interruption && (followed.runs || (followed.blocked && followed.decides))) {
+    const rejoin = { label: t(`devices.${interruption}.action`), run: async () => followed.play() };
+    return { text: t(`devices.${interruption}`), urgent: true, actions: [rejoin] };
+  }
+  if (!together.presence.connected) return { text: t('devices.disconnected'), actions: [] };
+  if (followed.isOutput || (!followed.isHost && !followed.me?.device)) return null;
+  const actions = [{ label: t('devices.play_here'), run: () => together.playHere() }];
+  const device = followed.outputDevice;
+  if (!device) return { text: t(followed.me?.device ? 'devices.gone' : 'devices.no_output'), urgent: true, actions };
+  const key = device.blocked ? 'devices.blocked_on' : device.playing ? 'devices.playing_on' : 'devices.paused_on';
+  return { text: t(key, { name: together.nameOf(device) }), urgent: device.blocked, actions };
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// A listening session with friends: Ana hosts, Bo listens and Cy only adds songs. The tests continue one another.
+import type { Browser } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+
+import type { Song } from '../../src/api/types';
+import { launch } from './browser';
+import { inspect, phone } from './inspect';
+import { Account, Listener } from './listener';
+import { KadenzaNode, tone } from './node';
+import { fallsSilent, interrupt, sound, sounds, titles, uploadTimecode } from './timecode';
+
+let browser: Browser;
+let node: KadenzaNode;
+let songs: Song[];
+let jingle: Song;
+let album: string;
+let link: string;
+let ana: Listener;
+let bo: Listener;
+let cy: Listener;
+
+beforeAll(async () => {
+  [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
+  songs = await uploadTimecode(node);
+  jingle = (await node.upload(tone(440, 6), { title: 'Jingle', artist: 'Clock', album: 'Short' })) as Song;
+  album = `/album/${songs[0].album_id}`;
+  [ana, bo] = await Promise.all(
+    ['ana', 'bo'].map(async (user) => Listener.open(browser, await Account.create(node, user), { bypassCSP: true })),
+  );
+});
+afterEach(() => expect([ana, bo, cy].flatMap((one) => one?.complaints() ?? [])).toEqual([]));
+afterAll(async () => {
+  await browser?.close();
+  await node?.destroy();
+});
+
+it('lets a friend join from Home, hear the same song, add one, and return to their own queue', async () => {
+  await Promise.all([ana.visit(album), bo.visit(album)]);
+  await Promise.all([ana.tap('One'), bo.tap('Three')]);
+  await sounds(bo.page, 'Three');
+  link = await ana.invite();
+  await bo.join('ana');
+  await sounds(bo.page, 'One');
+
+  await bo.visit(album);
+  await bo.tap('Four');
+  await expect.poll(() => ana.queued()).toEqual(['One', 'Four', 'Two', 'Three', 'Four']);
+  await ana.queue.getByRole('listitem').nth(1).getByText('Added by bo').waitFor();
+  await ana.press('Next');
+  await Promise.all([sounds(ana.page, 'Four'), sounds(bo.page, 'Four')]);
+
+  await bo.choose('Leave session');
+  await expect.poll(() => bo.queued()).toEqual(titles);
+  await bo.press('Play');
+  await Promise.all([sounds(ana.page, 'Four'), sounds(bo.page, 'Three')]);
+});
+
+it('pauses only the device that gets a phone call', async () => {
+  await bo.join('ana');
+  await sounds(bo.page, 'Four');
+  await interrupt(bo.page);
+  await bo.strip.getByText('Paused on this device').waitFor();
+  await fallsSilent(bo.page);
+  await ana.seek(70);
+  await sounds(ana.page, 'Four', 71);
+  expect(await sound(bo.page)).toBeNull();
+  await bo.button('Rejoin').click();
+  await sounds(bo.page, 'Four', 71);
+});
+
+it('lets a guest join by the link only to add songs, and counts plays for those who heard them', async () => {
+  cy = await Listener.open(browser, await Account.create(node, 'cy'), phone);
+  await cy.page.goto(link);
+  await cy.button('Only add songs').waitFor();
+  await inspect(cy.page, 'join');
+  await cy.button('Only add songs').click();
+  await cy.strip.getByText('Adding songs to ana’s session').waitFor();
+  await ana.strip.getByText('3 people').waitFor();
+  await cy.visit(`/album/${jingle.album_id}`);
+  await cy.tap('Jingle');
+  await ana.queue.getByText('Added by cy').waitFor();
+
+  // On repeat, since a busy machine may miss half of so short a song.
+  await ana.account.api('POST', '/listening/ana/commands', { action: 'repeat', repeat: 'one' });
+  await ana.button('Play Jingle by Clock', ana.queue).click();
+  const played = async ({ account }: Listener) =>
+    (await account.api<{ items: Song[] }>('GET', '/me/songs?order=recent')).items.map(({ title }) => title);
+  for (const one of [ana, bo]) await expect.poll(() => played(one)).toContain('Jingle');
+  expect(await sound(cy.page)).toBeNull();
+  await ana.tap('One');
+  await cy.dock.getByText('One').waitFor();
+  expect(await played(cy)).toEqual([]);
+});
+
+it('lets the host allow only adding, remove a guest, and end the session', async () => {
+  await ana.inDevices(async (dialog) => {
+    await dialog.getByRole('checkbox', { name: 'Guests can only add songs' }).click();
+    await inspect(ana.page, 'devices');
+  });
+  await expect.poll(() => bo.button('Next', bo.dock).isDisabled()).toBe(true);
+  await bo.visit(album);
+  await bo.tap('Three');
+  await expect.poll(() => ana.queued()).toEqual(['One', 'Three', 'Two', 'Three', 'Four']);
+
+  await Promise.all([cy.page.getByText('The host removed you').first().waitFor(), ana.choose('Remove cy')]);
+  await cy.page.goto(link);
+  await cy.page.getByRole('main').getByText('The host removed you').waitFor();
+
+  await Promise.all([bo.page.getByText('This session has ended').first().waitFor(), ana.choose('End session')]);
+  await fallsSilent(bo.page);
+  await expect.poll(() => bo.queued()).toEqual(titles);
+  await sounds(ana.page, 'One');
+});
+
+it('updates an open playlist, and what friends are playing, without a reload', async () => {
+  const playlist = { name: 'Party', visibility: 'collaborative', songs: [songs[0].id] };
+  const { id } = await ana.account.api<{ id: string }>('POST', '/playlists', playlist);
+  const rows = () => bo.page.locator('.row .title').allInnerTexts();
+  await bo.visit(`/playlist/${id}`);
+  await expect.poll(rows).toEqual(['One']);
+  await cy.account.api('PATCH', `/playlists/${id}`, { add: [jingle.id] });
+  await expect.poll(rows).toEqual(['One', 'Jingle']);
+
+  await bo.visit('/');
+  const friends = bo.page.getByRole('region', { name: 'Friends are listening to' });
+  await friends.getByText('One · Clock').waitFor();
+  await ana.tap('Two');
+  await friends.getByText('Two · Clock').waitFor();
+});
