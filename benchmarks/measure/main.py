@@ -21,7 +21,7 @@ from kadenza import Node, wait_until  # noqa: E402
 from measure import backup  # noqa: E402
 from measure import (audio, cluster, cluster_search, datasets, documents, failover, folders, idle, machine,  # noqa: E402
                      manual, memory, million, nginx, overload, peers, personal, relay, release, repair, reupload, search,
-                     slow_links, smoke, subsonic_api, table, transcode, upload, web)
+                     slow_links, smoke, subsonic_api, table, together, transcode, upload, web)
 
 GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "login": audio.login_rows, "search": search.rows,
           "release": release.rows, "lists": search.list_rows, "peers": peers.rows,
@@ -33,9 +33,10 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "relay": relay.rows, "idle-cluster": idle.rows, "reupload": reupload.rows, "subsonic": subsonic_api.rows,
           "transcode": transcode.rows, "history": personal.history_rows, "smart-playlists": personal.smart_playlist_rows,
           "folders": folders.rows, "folders-200k": folders.many_files_rows, "backup-scan": backup.scan_rows,
-          "backup": backup.first_backup_rows, "backup-status": backup.status_rows, "backup-restore": backup.restore_rows}
+          "backup": backup.first_backup_rows, "backup-status": backup.status_rows, "backup-restore": backup.restore_rows,
+          "together": together.rows}
 OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
-                "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore"}
+                "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore", "together"}
 PAGE = "docs/reference/benchmarks.md"
 NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 
