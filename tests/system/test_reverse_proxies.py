@@ -49,9 +49,11 @@ def test_the_player_and_the_api_work_behind_the_example(new_node, next_tune, tmp
             assert urljoin(link, re.search(r'<base href="([^"]*)"', page)[1]) == f"{url}/"
             assert node.http.post(f"{url}/api/v1/session/code").json()["url"].startswith(f"{url}/#code=")
 
-            player = Player.of_new_user(node, "ana")
+            player = Player.of_new_user(node, "ac/dc")
             poll = player.waiting_poll(through=url)
-            player.command("open")
+            opened = requests.post(f"{url}/api/v1/listening/ac%2Fdc/commands", json={"action": "open"},
+                                   headers={"Authorization": f"Bearer {player.token}"}, timeout=60)
+            assert opened.ok, opened.text
             assert poll.events()["session"]["open"]
         finally:
             proxy.terminate()
