@@ -48,6 +48,8 @@
   /** `nextKey` of a queue made from the head. It gets the rest too, unless other songs have been queued since. */
   let headQueued: number | null = null;
   let refreshes = 0;
+  /** It was made private or deleted while this page showed it, and may come back. */
+  let withdrawn = $state(false);
   let editing = $state(false);
   let saving: Promise<unknown> = Promise.resolve();
 
@@ -81,16 +83,16 @@
     try {
       const whole = await api.playlist(playlistId);
       if (turn !== refreshes) return;
-      if (edits === saving) answer.value = whole;
+      if (edits === saving) [answer.value, answer.error] = [whole, null];
       else await refresh(playlistId);
     } catch (error) {
       if (error instanceof ApiError && [403, 404].includes(error.status))
-        [head, answer.value, answer.error] = [null, null, error];
+        [head, answer.value, answer.error, withdrawn] = [null, null, error, true];
     }
   }
   // A long playlist is not read twice just in case.
   watch(
-    () => playlist?.id,
+    () => (withdrawn ? id : playlist?.id),
     (first) => (first && head) || refresh(id),
   );
 
