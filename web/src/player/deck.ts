@@ -2,7 +2,7 @@
 import { audioUrl } from '../api/client';
 import type { Song } from '../api/types';
 import { kept } from '../library/kept.svelte';
-import { feedFor, splices } from './gapless/choice';
+import { feedFor, scanBytes, splices } from './gapless/choice';
 import { Splicer } from './gapless/splicer';
 import type { Entry } from './queue';
 import { bitRateLimit, mp3, transcodingFor, type Transcoding } from './transcoding';
@@ -81,7 +81,7 @@ export class Deck {
     const gapless = mode === 'best' && next && splices(song, next) && feedFor(song, atS);
     if (gapless || this.#remuxesToSeek(atS)) {
       this.#splicer = new Splicer(this.element, entry, atS, this.following);
-      if (!gapless && (song.size * atS * 1000) / song.duration_ms > shortScanBytes) this.#estimateIfSlow(atS);
+      if (!gapless && scanBytes(song, atS) > shortScanBytes) this.#estimateIfSlow(atS);
     } else {
       const canPlay = (type: string) => this.element.canPlayType(type) !== '';
       if (mode === 'mp3') this.transcoding = mp3(bitRateLimit());

@@ -24,13 +24,15 @@ const scanBytesMax: Record<string, number | undefined> = { flac: 4e6, mp3: 16e6 
 /** WebKit is left out: Media Source through Web Audio is untested there, and a failure would be silence without an error. */
 const supports = (type: string) => !isWebKit() && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
 
+/** What a remux has to fetch before it reaches that position. */
+export const scanBytes = (song: Song, atS: number): number => (kept.has(song.id) ? 0 : (song.size * atS * 1000) / song.duration_ms);
+
 /** Null if the song has to play in an element of its own. */
 export function feedFor(song: Song, atS: number): Feed | null {
   const download = kept.get(song.id);
   if (download ? download.transcodedBytes : transcodingFor(song, bitRateLimit(), () => true)) return null;
   const type = remuxTypes[song.format]?.find(supports);
-  const scanBytes = download ? 0 : (song.size * atS * 1000) / song.duration_ms;
-  if (type && scanBytes <= (scanBytesMax[song.format] ?? Infinity)) return { type, via: 'remux' };
+  if (type && scanBytes(song, atS) <= (scanBytesMax[song.format] ?? Infinity)) return { type, via: 'remux' };
   return !download && isLossless(song) && supports(flac) ? { type: flac, via: 'transcode' } : null;
 }
 
