@@ -17,12 +17,15 @@ const deviceKey = 'kadenza.device.id';
 const playlistsMax = 8;
 const nameMax = 40;
 const wakeCheckMs = 2_000;
+/** As long as Play here waits for a device before it goes on without it. */
+const frozenMs = 8_000;
 
 interface Owner {
   readonly following: string | null;
   readonly followed: SessionControls | null;
   receive(events: Events): void;
   noNode(): void;
+  wokeUp(): void;
 }
 
 /** Lists this browser among the user's devices and delivers the events, from this tab's poll or from another tab's. */
@@ -36,9 +39,11 @@ export class Presence {
 
   #visible = $state(!document.hidden);
   #wakes = $state(0);
+  #awake = { wallMs: Date.now(), monotonicMs: performance.now(), playing: false };
   readonly #stopEffects: () => void;
   readonly #poll = new Poll(this.clock, {
     events: (events) => {
+      if (this.#checkForSleep()) return;
       this.tabs.relay(events, this.clock.now());
       this.#receive(events);
     },
@@ -101,16 +106,25 @@ export class Presence {
       else if (this.tabs.leads) this.#poll.start(query);
       return () => this.#poll.stop();
     });
-    // The monotonic clock stops while the device sleeps, and the poll's connection is usually dead afterwards.
     $effect(() => {
-      let skewMs = Date.now() - performance.now();
-      const timer = setInterval(() => {
-        const before = skewMs;
-        skewMs = Date.now() - performance.now();
-        if (Math.abs(skewMs - before) > wakeCheckMs) this.#wakes += 1;
-      }, wakeCheckMs);
+      const timer = setInterval(() => this.#checkForSleep(), wakeCheckMs);
       return () => clearInterval(timer);
     });
+  }
+
+  /**
+   * Restarts the poll after sleep, when its connection is dead or holds an old reply. On some systems the monotonic
+   * clock stops during sleep. On the others a late timer tells, but only in a tab that plays: silent ones are throttled.
+   */
+  #checkForSleep(): boolean {
+    const before = this.#awake;
+    this.#awake = { wallMs: Date.now(), monotonicMs: performance.now(), playing: player.audible };
+    const passedMs = this.#awake.monotonicMs - before.monotonicMs;
+    const stoppedMs = Math.abs(this.#awake.wallMs - before.wallMs - passedMs);
+    if (stoppedMs <= wakeCheckMs && !(before.playing && passedMs > frozenMs)) return false;
+    this.#wakes += 1;
+    if (before.playing) this.owner.wokeUp();
+    return true;
   }
 
   #query(): string {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { untrack } from 'svelte';
 
+import { ApiError } from '../api/client';
 import { savedQueue } from '../api/personal';
 import { t } from '../i18n/index.svelte';
 import { connection } from '../library/connection.svelte';
@@ -38,6 +39,8 @@ export class Together implements Place {
   #attachedFor: number | null = null;
   /** This output went on by itself when no node answered. */
   #cutOff = false;
+  /** This device fell asleep while it played its own queue, and has had no reply or use since. */
+  #slept = false;
   /** A session that only a Subsonic app drives never has company, and must stay for the app's next command. */
   #hadCompany: boolean;
   #aloneTimer: ReturnType<typeof setTimeout> | undefined;
@@ -110,6 +113,7 @@ export class Together implements Place {
         if (from && !from.following) await sendCommand(this.user, { action: 'attach', device: from.id });
       } catch (error) {
         // A device that has just gone to sleep is still listed.
+        if (!(error instanceof ApiError && error.status === 409)) throw error;
         const saved = await savedQueue();
         if (saved.songs[saved.current]?.id !== from!.song_id) throw error;
         return player.playSongs(saved.songs, saved.current, saved.position_ms / 1000);
@@ -183,6 +187,9 @@ export class Together implements Place {
 
   receive(events: Events): void {
     if (events.following !== this.following) return;
+    // The listener has gone on with another device, which could not tell this one.
+    if (this.#slept && !this.followed && this.others.some(({ playing }) => playing)) player.playback.pause();
+    this.#slept = false;
     const { session, session_error: error } = events;
     if (this.following && (error === 'ended' || error === 'removed')) {
       toast(t(`together.${error}`));
@@ -210,9 +217,13 @@ export class Together implements Place {
     followed.replica.abandon();
   }
 
+  wokeUp(): void {
+    this.#slept = !this.followed;
+  }
+
   /** What the listener does with the own queue while the session is unknown wins over that session. */
   #noteOwnUse(): void {
-    player.used = false;
+    player.used = this.#slept = false;
     if (this.followed) return;
     this.#uses += 1;
     const rejoins = this.#moves === 0 && !!this.following;

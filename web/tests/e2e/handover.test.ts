@@ -130,15 +130,17 @@ it('goes on from where a sleeping output stopped, and is not called back when th
   expect((await session()).timeline.index).toBe(1);
 });
 
-it('takes the saved queue of a listed device that does not respond', async () => {
+it('takes the saved queue of a listed device that does not respond, which falls silent when it wakes', async () => {
   await expect.poll(() => account.api('GET', '/me/queue')).toHaveProperty('songs.length', 4);
   const tablet = await open(account, awake);
   const playHere = tablet.button('Play here', tablet.strip);
   await playHere.waitFor();
   await whileFrozen(browser, async () => {
-    await playHere.click();
-    await sounds(tablet.page, 'One');
+    await Promise.all([tablet.page.waitForResponse(/playing=1/), playHere.click()]);
   });
+  await laptop.button('Play', laptop.dock).waitFor();
+  await fallsSilent(laptop.page);
+  await sounds(tablet.page, 'One');
   await expect.poll(() => tablet.queued()).toEqual(titles);
 });
 
