@@ -1228,7 +1228,7 @@ paths:
         - { name: volume, in: query, schema: { type: integer, minimum: 0, maximum: 100 } }
         - { name: playlist, in: query, description: Playlists to watch., schema: { type: array, maxItems: 8, items: { type: string } } }
         - { name: now_playing, in: query, description: Watch /api/v1/now-playing., schema: { type: integer, enum: [0, 1] } }
-        - { name: version, in: query, description: "Of the last reply, from any node. Without it the node answers at once.", schema: { type: string } }
+        - { name: version, in: query, description: "Of the last reply, from any node. Without it the node does not wait for a change.", schema: { type: string } }
         - { $ref: "#/components/parameters/queue_version" }
         - { name: wait, in: query, description: Seconds., schema: { type: integer, minimum: 0, maximum: 25, default: 25 } }
       responses:

@@ -90,6 +90,8 @@ Task<Result<core::PollReply>> Sessions::wait_for_change(Principal who, core::Pol
   const notices::ListedDevice listed{who.key(), request.device};
   KADENZA_CO_TRY(const auto poll, devices.begin_poll(listed, until + kListedAfterPoll));
   auto known_offset = devices.clock_offset(listed.key());
+  // A device that fails over may have had a command acknowledged whose notice was lost with its node.
+  const bool is_new_here = !known_offset;
 
   std::vector<std::string> topics{notices::poll_topic(poll), notices::devices_topic(who.key()),
                                   notices::kOpenSessionsTopic};
@@ -104,7 +106,9 @@ Task<Result<core::PollReply>> Sessions::wait_for_change(Principal who, core::Pol
     if (stopping_) break;
     core::PollReply reply;
     const bool is_latest = devices.is_latest(listed.key(), poll);
-    const bool is_read = watch_session(who, request.device, reply);
+    const bool is_current =
+        !is_new_here || !host || documents_->is_read_since(session_document(*host), began);
+    const bool is_read = watch_session(who, request.device, reply) && is_current;
     if (is_latest && (reply.session || reply.session.error().code != Errc::kUnavailable)) {
       const bool takes_part =
           reply.session && reply.session->open &&

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/listening/watched_documents.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -40,6 +41,15 @@ WatchedDocuments::Shared WatchedDocuments::watch(const std::string& name) {
   const auto& entry = use(name);
   if (!entry.snapshot && !entry.refreshing) invalidate(name);
   return entry.snapshot;
+}
+
+bool WatchedDocuments::is_read_since(const std::string& name, core::Instant since) {
+  auto& entry = use(name);
+  if (std::max(entry.read_began, entry.awaited) < since) {
+    entry.awaited = since;
+    invalidate(name);  // the read may end within this call
+  }
+  return entry.read_began >= since;
 }
 
 core::Task<WatchedDocuments::Shared> WatchedDocuments::read(std::string name, core::Deadline deadline) {
@@ -93,7 +103,11 @@ core::Task<void> WatchedDocuments::refresh(std::string name) {
 
 core::Task<WatchedDocuments::Shared> WatchedDocuments::fetch(std::string name, core::Deadline deadline) {
   const auto before = entries_[name].snapshot;
+  const auto began = clock_.now();
   auto result = co_await store_.read(name, deadline);
+  auto& entry = entries_[name];
+  if (entry.read_began < entry.awaited) topics_.wake(name);
+  entry.read_began = std::max(entry.read_began, began);
   co_return store(name, std::move(result).value_or(Store::Read{{}, false, true}), before);
 }
 

@@ -37,6 +37,8 @@ class WatchedDocuments {
 
   /// Keeps the document cached for the length of a poll. Null until the first read has ended.
   Shared watch(const std::string& name);
+  /// Whether a read that began at `since` or later has ended. If not, starts one, whose end wakes the topic.
+  bool is_read_since(const std::string& name, core::Instant since);
   /// Reads it now. While replicas are unreachable, the result is the last known state.
   core::Task<Shared> read(std::string name, core::Deadline deadline);
   /// Whether a session is not `unknown`. Reads it only if the cache cannot tell.
@@ -55,6 +57,8 @@ class WatchedDocuments {
     Shared snapshot;
     core::Instant used{};
     core::Instant stale{};
+    core::Instant read_began = core::Instant::min();  ///< the latest of the reads that have ended
+    core::Instant awaited = core::Instant::min();     ///< the latest `since`
     bool refreshing = false;
     bool invalid = false;
   };

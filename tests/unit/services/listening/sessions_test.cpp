@@ -99,6 +99,22 @@ TEST_F(Polls, TimeOutAndLeaveNothingBehind) {
   EXPECT_FALSE(engine.step()) << "a timer is still running";
 }
 
+TEST_F(Polls, ADeviceThatFailsOverSeesACommandWhoseNoticeWasLost) {
+  send(load);
+  const auto of_the_phone = waiting_poll();
+  notices::Hub other_hub{coroutines.context().get_executor(), clock, timers};
+  Sessions other_node{{store, other_hub, library, clock, timers, 2, {}}};
+  const auto paused =
+      reply_of(start(other_node.command({"ana"}, "ana", {.action = Action::kPause}, core::Deadline::max())));
+  start(other_node.stop());
+  ASSERT_FALSE(is_ready(of_the_phone));
+
+  for (const auto* arriving : {"laptop", "tablet"}) {  // the second finds the session unchanged
+    const auto reply = reply_of(start(sessions.poll({"ana"}, {.device = {.id = arriving}})));
+    EXPECT_EQ(reply.value().session.value().timeline, paused.value().timeline);
+  }
+}
+
 TEST_F(Polls, EndWhenSupersededOrStopped) {
   auto first = waiting_poll();
   auto second = waiting_poll();
