@@ -52,7 +52,7 @@ class SessionRun {
          {&SessionRun::gather, &SessionRun::skip_twice, &SessionRun::lose_notices, &SessionRun::stay_idle,
           &SessionRun::kill_a_node, &SessionRun::step_a_clock, &SessionRun::isolate_a_node,
           &SessionRun::play_apart, &SessionRun::edit_under_faults, &SessionRun::load_under_faults,
-          &SessionRun::leave}) {
+          &SessionRun::release_apart, &SessionRun::leave}) {
       if (cluster_.violations().empty()) (this->*phase)();
     }
     return cluster_;
@@ -136,6 +136,26 @@ class SessionRun {
 
   void edit_under_faults() { run_faults(false); }
   void load_under_faults() { run_faults(true); }
+
+  /// The output releases a private session while its user opens it on the other side of a partition.
+  void release_apart() {
+    require(devices_[0], load_command());
+    replaced_ = true;
+    require(devices_[0], {.action = Action::kOutput, .device = "0"});
+    if (!expect_agreement(kTimeWithoutNotices, "before a release")) return;
+    const auto queue = session().queue_version;
+    require(devices_[0], {.action = Action::kEnd});
+    banned_ = false;
+    devices_[0].host = 0;
+    devices_[3].host = 1;
+    cluster_.run_for(1min);
+    partition([this](std::size_t host) { return host < 2 ? host == 1 : random_.chance(0.5); });
+    require(devices_[0], {.action = Action::kRelease, .device = "0"});
+    require(devices_[3], {.action = Action::kOpen});
+    heal();
+    if (cluster_.violations().empty() && session().queue_version != queue)
+      cluster_.violation("a release emptied a session that was opened meanwhile");
+  }
 
   void leave() {
     world_.close_devices();
