@@ -247,7 +247,7 @@ core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, 
   auto reading = co_await read_replicas(id, deadline, may_stay_here);
   if (!may_stay_here) KADENZA_CO_TRY_VOID(reading.quorum);
   auto& seen = reading.seen;
-  if (!seen.complete && fallback.remembered) {
+  if ((!seen.complete || fallback.always_merge) && fallback.remembered) {
     if (const auto remembered = fallback.remembered()) {
       seen.document.merge(*remembered);
       seen.partial = false;

@@ -32,6 +32,8 @@ class Store {
     core::Receipt receipt;
     /// The state that the caller remembers, to be merged before the change. Runs like a Change; may be empty.
     std::function<std::optional<Document>()> remembered;
+    /// Merges it after a complete read too, which in an even network partition can come from old copies.
+    bool always_merge = false;
   };
   /// Runs at most once, on any thread, while the caller waits. Must not block.
   using Change = std::function<core::Result<void>(Document&, const NextStamp&)>;

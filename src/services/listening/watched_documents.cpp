@@ -70,11 +70,12 @@ core::Task<core::Result<WatchedDocuments::Shared>> WatchedDocuments::edit(std::s
   const auto before = use(name).snapshot;
   Store::Fallback fallback;
   fallback.receipt = std::move(receipt);
+  fallback.always_merge = true;
   if (before && !before->unknown && before->session.revision != 0)
     fallback.remembered = [before] { return std::optional(before->document); };
   KADENZA_CO_TRY(auto edited,
                  co_await store_.edit_available(name, std::move(change), std::move(fallback), deadline));
-  co_return store(name, std::move(edited), before);
+  co_return store(name, std::move(edited));
 }
 
 void WatchedDocuments::invalidate(const std::string& name) {
@@ -97,22 +98,30 @@ void WatchedDocuments::maintain() {
 
 core::Task<void> WatchedDocuments::refresh(std::string name) {
   auto& entry = entries_.at(name);
-  while (std::exchange(entry.invalid, false)) co_await fetch(name, clock_.now() + kReadTimeout);
+  while (std::exchange(entry.invalid, false)) {
+    // Before that, the replicas may only be in the middle of a write.
+    const bool is_settled = entry.stale <= clock_.now();
+    const auto snapshot = co_await fetch(name, clock_.now() + kReadTimeout);
+    if (!is_settled || !snapshot || !snapshot->replicas_behind) continue;
+    Store::Change write_back = [&](Document& document, const NextStamp&) -> core::Result<void> {
+      document.merge(snapshot->document);
+      return {};
+    };
+    (void)co_await edit(name, std::move(write_back), core::Receipt(), clock_.now() + kReadTimeout);
+  }
   entry.refreshing = false;
 }
 
 core::Task<WatchedDocuments::Shared> WatchedDocuments::fetch(std::string name, core::Deadline deadline) {
-  const auto before = entries_[name].snapshot;
   const auto began = clock_.now();
   auto result = co_await store_.read(name, deadline);
   auto& entry = entries_[name];
   if (entry.read_began < entry.awaited) topics_.wake(name);
   entry.read_began = std::max(entry.read_began, began);
-  co_return store(name, std::move(result).value_or(Store::Read{{}, false, true}), before);
+  co_return store(name, std::move(result).value_or(Store::Read{{}, false, true}));
 }
 
-WatchedDocuments::Shared WatchedDocuments::store(const std::string& name, Store::Read read,
-                                                 const Shared& before) {
+WatchedDocuments::Shared WatchedDocuments::store(const std::string& name, Store::Read read) {
   auto& entry = entries_[name];
   auto old = entry.snapshot;
   auto snapshot = std::make_shared<Snapshot>();
@@ -123,9 +132,11 @@ WatchedDocuments::Shared WatchedDocuments::store(const std::string& name, Store:
     snapshot->version = content_version(read.document);
     snapshot->playlist = listeners::playlist_header(read.document);
   } else {
-    // A complete read replaces the cache, which may have a write that was lost with its node.
-    if (old && (!read.complete || old != before)) read.document.merge(old->document);
-    snapshot->version = content_version(read.document);
+    const auto as_read = content_version(read.document);
+    const bool merged = old && read.document.merge(old->document);
+    if (merged) read.document.bound_history();
+    snapshot->version = merged ? content_version(read.document) : as_read;
+    snapshot->replicas_behind = read.complete && snapshot->version != as_read;
     snapshot->session = read_session(read.document);
     snapshot->unknown = read.partial && (!old || old->unknown) && snapshot->session.anchor.list() == 0;
     snapshot->document = std::move(read.document);

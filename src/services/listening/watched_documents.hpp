@@ -16,9 +16,10 @@ namespace kadenza::services::listening {
 
 /// What polls need of a document.
 struct Snapshot {
-  std::uint64_t version = 0;  ///< a hash of the content
-  bool complete = false;      ///< as in Store::Read
-  bool unknown = false;       ///< of a session: no read has told which queue it has
+  std::uint64_t version = 0;     ///< a hash of the content
+  bool complete = false;         ///< as in Store::Read
+  bool unknown = false;          ///< of a session: no read has told which queue it has
+  bool replicas_behind = false;  ///< of a session: a complete read lacked some of it
   std::optional<kadenza::listeners::v1::PlaylistSummary> playlist;
   SessionState session;
   Document document;  ///< only of a session
@@ -27,6 +28,9 @@ struct Snapshot {
 /// Caches the documents that polls watch, so that one read serves all of them and none waits for a slow
 /// replica. A notice causes a new read. So does age, because notices can be lost. A change wakes the topic
 /// with the document's name. On the strand of `background`; what it is given must outlive that work.
+///
+/// A cached session never goes back, or playback would. Replicas can: in a partition, old fallback copies may
+/// be all that answers, and a write may be lost with its node. The cache is then written back to them.
 class WatchedDocuments {
  public:
   using Shared = std::shared_ptr<const Snapshot>;
@@ -66,8 +70,7 @@ class WatchedDocuments {
   Entry& use(const std::string& name);
   core::Task<void> refresh(std::string name);
   core::Task<Shared> fetch(std::string name, core::Deadline deadline);
-  /// `before` is the snapshot from when the read began.
-  Shared store(const std::string& name, listeners::Store::Read read, const Shared& before);
+  Shared store(const std::string& name, listeners::Store::Read read);
 
   listeners::Store& store_;
   notices::Topics& topics_;

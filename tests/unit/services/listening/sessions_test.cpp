@@ -11,6 +11,7 @@
 
 #include "core/spawn.hpp"
 #include "services/listeners/local_store.hpp"
+#include "services/listening/session_document.hpp"
 #include "sim/coroutines.hpp"
 #include "sim/memory_document_store.hpp"
 #include "support/fake_library.hpp"
@@ -113,6 +114,21 @@ TEST_F(Polls, ADeviceThatFailsOverSeesACommandWhoseNoticeWasLost) {
     const auto reply = reply_of(start(sessions.poll({"ana"}, {.device = {.id = arriving}})));
     EXPECT_EQ(reply.value().session.value().timeline, paused.value().timeline);
   }
+}
+
+TEST_F(Polls, ReplicasThatFallBehindAreRepairedAndDoNotMovePlayback) {
+  send(load);
+  const auto [id, playing] = *disk.states().begin();
+  send({.action = Action::kPause});
+  const auto pending = waiting_poll();
+  start(disk.update(id, [old = playing](const auto&) { return std::optional(old); }));
+  engine.run_for(15s);
+  EXPECT_FALSE(is_ready(pending));
+  const auto repaired = disk.states();
+  const auto read = reply_of(start(store.read(session_document({"ana"}), core::Deadline::max())));
+  EXPECT_FALSE(read_session(read.value().document).anchor.playing());
+  engine.run_for(15s);
+  EXPECT_EQ(disk.states(), repaired);
 }
 
 TEST_F(Polls, EndWhenSupersededOrStopped) {
