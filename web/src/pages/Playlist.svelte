@@ -48,8 +48,6 @@
   /** `nextKey` of a queue made from the head. It gets the rest too, unless other songs have been queued since. */
   let headQueued: number | null = null;
   let refreshes = 0;
-  /** It was made private or deleted while this page showed it, and may come back. */
-  let withdrawn = $state(false);
   let editing = $state(false);
   let saving: Promise<unknown> = Promise.resolve();
 
@@ -87,12 +85,14 @@
       else await refresh(playlistId);
     } catch (error) {
       if (error instanceof ApiError && [403, 404].includes(error.status))
-        [head, answer.value, answer.error, withdrawn] = [null, null, error, true];
+        [head, answer.value, answer.error] = [null, null, error];
     }
   }
+  /** It may be private, and shared later. The poll would refuse a malformed id. */
+  const mayAppear = $derived(answer.error?.status === 404 && /^[a-z2-7]{51}[aq]$/.test(id));
   // A long playlist is not read twice just in case.
   watch(
-    () => (withdrawn ? id : playlist?.id),
+    () => (mayAppear ? id : playlist?.id),
     (first) => (first && head) || refresh(id),
   );
 

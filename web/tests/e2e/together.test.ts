@@ -121,10 +121,13 @@ it('updates an open playlist, and what friends are playing, without a reload', a
   await expect.poll(rows).toEqual(['One']);
   await cy.account.api('PATCH', `/playlists/${id}`, { add: [jingle.id] });
   await expect.poll(rows).toEqual(['One', 'Jingle']);
-  await ana.account.api('PATCH', `/playlists/${id}`, { visibility: 'private' });
-  await expect.poll(rows).toEqual([]);
-  await ana.account.api('PATCH', `/playlists/${id}`, { visibility: 'collaborative' });
-  await expect.poll(rows).toEqual(['One', 'Jingle']);
+  for (const reloads of [false, true]) {
+    await ana.account.api('PATCH', `/playlists/${id}`, { visibility: 'private' });
+    if (reloads) await bo.page.reload();
+    await bo.page.getByRole('main').getByText('Not found').waitFor();
+    await ana.account.api('PATCH', `/playlists/${id}`, { visibility: 'collaborative' });
+    await expect.poll(rows).toEqual(['One', 'Jingle']);
+  }
 
   await bo.visit('/');
   const friends = bo.page.getByRole('region', { name: 'Friends are listening to' });
