@@ -2651,7 +2651,7 @@ components:
         | open | add_only | host | Opens it to all users until 24 h after the last command. |
         | remove_guest | user | host | Bars the user until the session is ended. |
         | end | | host | Closes it to guests. The host plays on. |
-        | attach | device | host | Asks the device to `load` its own queue, and waits for that. 409 after 8 s. |
+        | attach | device | host | Asks the device to `load` its own queue, and waits for that. 409 after 8 s, or if that would replace the queue of an open session in use. |
         | release | device | host | Empties a session that is not open, unless another device is the output. |
       required: [action]
       properties:

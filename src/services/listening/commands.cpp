@@ -127,8 +127,7 @@ class CommandRun {
         close();
         break;
       case Action::kAttach:
-        attach();
-        break;
+        return attach();
       case Action::kRelease:
         release();
         break;
@@ -209,12 +208,19 @@ class CommandRun {
     for (const auto& account : state_.removed) drop("removed/" + account);
   }
 
-  void attach() {
+  Result<void> attach() {
+    if (open_ && !context_.online.empty() && command_.device != state_.host.device) {
+      return core::fail(Errc::kConflict,
+                        core::message("listening_in_use",
+                                      "That device's queue would replace the one of your open session. End "
+                                      "the session first."));
+    }
     stored::Attach request;
     request.set_id(command_.id);
     request.set_device(command_.device);
     request.set_time(listeners::milliseconds_of(context_.now));
     put("attach", request);
+    return {};
   }
 
   void release() {

@@ -16,8 +16,13 @@
   const { followed, others, user } = $derived(together);
   const self = $derived(together.devices.find(({ id }) => id === together.device));
   const output = $derived(together.session?.participants.find((one) => one.user === user)?.device);
-  /** The device whose music "Play here" takes. */
-  const source = $derived(others.find(({ playing }) => playing) ?? (self?.playing ? undefined : others.find(hasMusic)));
+  /** The device whose music "Play here" takes. One that plays a session comes before one with its own queue. */
+  const source = $derived.by(() => {
+    const ranked = [...others.filter(({ following }) => following), ...others];
+    return ranked.find(({ playing }) => playing) ?? (self?.playing ? undefined : ranked.find(hasMusic));
+  });
+  /** Handing over this device's own queue would replace the one that friends are listening to. */
+  const inUse = $derived(together.session?.open && together.session.participants.some(({ online }) => online));
 
   function hasMusic({ id, following, song_id, playing }: Device): boolean {
     return following ? playing || id === output : song_id !== null;
@@ -25,7 +30,7 @@
   /** A device hears of the session that it follows, or else of the user's own. */
   function canReceive({ id, following, playing, blocked }: Device): boolean {
     if ((following ?? user) !== (together.following ?? user)) return false;
-    return followed ? id !== output || (followed.runs && !playing && !blocked) : together.hasQueue;
+    return followed ? id !== output || (followed.runs && !playing && !blocked) : together.hasQueue && !inUse;
   }
   function stateOf(device: Device): string {
     if (device.blocked) return t('devices.state.blocked');
@@ -59,7 +64,11 @@
           />
         {/if}
         {#if canReceive(device)}
-          <Action text={t('player.play')} label={t('devices.play_on', { name })} run={() => together.playOn(device)} />
+          <Action
+            text={t('devices.play_there')}
+            label={t('devices.play_on', { name })}
+            run={() => together.playOn(device)}
+          />
         {/if}
       </Row>
     {/each}

@@ -126,7 +126,7 @@ it('asks for one tap in a browser that may not sound yet', async () => {
   tablet = new Listener(tablet.account, untouched, tablet.complaints);
   await Promise.all([untouched.waitForResponse(/\/me\/events/), untouched.goto(node.url + album)]);
   await laptop.tap('One');
-  await laptop.choose('Play on Chrome (Android)');
+  await laptop.choose('Play there: Chrome (Android)');
   await laptop.strip.getByText('Chrome (Android) is waiting for a tap').waitFor();
   await tablet.button('Tap to listen').click();
   await sounds(tablet.page, 'One');

@@ -160,6 +160,16 @@ TEST_F(SessionCommands, GuestsJoinFirstAndCannotActAsTheHost) {
   EXPECT_EQ(error_of("bea", {.action = kPlay}), Errc::kForbidden);
 }
 
+TEST_F(SessionCommands, AnotherDevicesQueueDoesNotReplaceAnOpenSessionInUse) {
+  apply({.action = kOutput, .device = "laptop"});
+  apply({.action = kAttach, .device = "tablet"});
+  online = {"bea"};
+  EXPECT_EQ(error_of("ana", {.action = kAttach, .device = "tablet"}), Errc::kConflict);
+  apply({.action = kAttach, .device = "laptop"});
+  apply({.action = kEnd});
+  apply({.action = kAttach, .device = "tablet"});
+}
+
 TEST_F(SessionCommands, AddOnlyGuestsWaitInLineAndRemoveOnlyTheirOwnSongs) {
   apply({.action = kOpen, .add_only = true});
   apply({.action = kAdd}, "x");
