@@ -14,7 +14,6 @@ import { SavedQueue, type Saved } from './saved_queue';
 import type { Shared } from './shared';
 
 const saveMs = 5_000;
-const backToStartS = 4;
 const radioSkipsMax = 30;
 
 export type Sleep = { kind: 'off' } | { kind: 'end' } | { kind: 'at'; time: number };
@@ -375,9 +374,9 @@ export class Player {
 
   /** To the beginning of the song, or to the one before when it has just begun. */
   previous(): void {
+    if (this.shared) return this.shared.previous();
     this.used = true;
-    if (this.timeS > backToStartS) this.seek(0);
-    else if (this.shared) this.shared.previous();
+    if (this.timeS > queues.backToStartS) this.seek(0);
     else if (connection.reachable || !this.song || kept.songs.length === 0) this.#jump(queues.beforeSkip(this.queue));
     else this.#jump(queues.nearest(this.queue, -1, (entry) => this.#isAvailable(entry)) ?? this.queue.index);
   }

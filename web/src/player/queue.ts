@@ -240,6 +240,9 @@ export function afterSkip(queue: Queue): number | null {
   return queue.repeat !== 'off' && queue.entries.length > 0 ? 0 : null;
 }
 
+/** Later in a song, Previous goes to its start. */
+export const backToStartS = 4;
+
 export function beforeSkip(queue: Queue): number {
   if (queue.index > 0) return queue.index - 1;
   return queue.repeat === 'all' ? queue.entries.length - 1 : 0;

@@ -11,7 +11,7 @@ import { toast } from '../ui/toasts.svelte';
 import { entriesMax, newId, type Command } from './api';
 import { emptied, split } from './backlog';
 import { FollowedSession } from './followed.svelte';
-import { cursorAt } from './timeline';
+import { lastHeard } from './timeline';
 
 /** One tap of a guest on a long list must not fill the queue. */
 const guestSongsMax = 100;
@@ -141,11 +141,13 @@ export class SessionControls extends FollowedSession implements Shared {
   }
 
   next(): void {
-    this.#skipTo(queues.afterSkip(this.queue) ?? this.entries.length);
+    this.#skipTo(() => queues.afterSkip(this.queue) ?? this.entries.length);
   }
 
   previous(): void {
-    this.#skipTo(queues.beforeSkip(this.queue));
+    const restarts = (): boolean => this.timeS > queues.backToStartS;
+    if (restarts() && !this.#isNowhere) this.seek(0);
+    else this.#skipTo(() => (restarts() ? this.queue.index : queues.beforeSkip(this.queue)));
   }
 
   /** An output's own volume is sent only to replace one that a remote control has set. */
@@ -160,14 +162,18 @@ export class SessionControls extends FollowedSession implements Shared {
     this.setVolume(volume ? 0 : this.#unmutedVolume);
   }
 
-  /** An output that sleeps or crashes leaves the timeline running. Its last save of the queue tells when that was. */
+  /** An output that sleeps or crashes leaves the timeline running. Its last save of the queue tells where it was. */
   async rewindIfUnheard(): Promise<void> {
     if (!this.#isNowhere || !this.me?.device || this.session.timeline.paused) return;
     const saved = await savedQueue().catch(() => null);
-    if (!saved?.changed) return;
-    const { index, positionMs } = cursorAt(this.session, Math.min(this.now(), Date.parse(saved.changed)));
+    if (!saved) return;
+    const { index, positionMs } = lastHeard(this.session, {
+      song: saved.songs[saved.current]?.id,
+      positionMs: saved.position_ms,
+      timeMs: Date.parse(saved.changed ?? ''),
+    });
     const entry = this.#idAt(index);
-    if (entry) await this.send({ action: 'skip', entry, position_ms: Math.round(positionMs), paused: true });
+    if (entry) await this.send({ action: 'skip', entry, position_ms: positionMs, paused: true });
   }
 
   /** No device plays the user's own session. */
@@ -176,20 +182,22 @@ export class SessionControls extends FollowedSession implements Shared {
   }
 
   #rejoin(): void {
-    if (this.sounds) player.playback.unlock();
+    if (this.sounds || this.#isNowhere) player.playback.unlock();
     this.source.rejoin();
-    this.#playHereIfNowhere();
+    if (this.#isNowhere) this.send({ action: 'output', device: this.place.device }).catch(() => {});
   }
 
-  #playHereIfNowhere(): void {
-    if (!this.#isNowhere) return;
+  /** `target` counts from the song that was heard last. */
+  #skipTo(target: () => number): void {
+    const skip = (): Promise<boolean> =>
+      this.#control({ action: 'skip', entry: this.#idAt(target()), from: this.#idAt(this.index) });
+    if (!this.#isNowhere) return void skip();
     player.playback.unlock();
-    this.send({ action: 'output', device: this.place.device }).catch(() => {});
-  }
-
-  #skipTo(index: number): void {
-    this.#playHereIfNowhere();
-    void this.#control({ action: 'skip', entry: this.#idAt(index), from: this.#idAt(this.index) });
+    void attempt(async () => {
+      await this.rewindIfUnheard();
+      this.#rejoin();
+      await skip();
+    });
   }
 
   /** A guest's choice joins Up next instead of replacing everybody's queue. */

@@ -119,11 +119,12 @@ export class Presence {
   #checkForSleep(): boolean {
     const before = this.#awake;
     this.#awake = { wallMs: Date.now(), monotonicMs: performance.now(), playing: player.audible };
-    const passedMs = this.#awake.monotonicMs - before.monotonicMs;
-    const stoppedMs = Math.abs(this.#awake.wallMs - before.wallMs - passedMs);
-    if (stoppedMs <= wakeCheckMs && !(before.playing && passedMs > frozenMs)) return false;
+    const passedMs = this.#awake.wallMs - before.wallMs;
+    const stopped = Math.abs(passedMs - (this.#awake.monotonicMs - before.monotonicMs)) > wakeCheckMs;
+    const sleptPlaying = before.playing && passedMs > frozenMs;
+    if (!stopped && !sleptPlaying) return false;
     this.#wakes += 1;
-    if (before.playing) this.owner.wokeUp();
+    if (sleptPlaying) this.owner.wokeUp();
     return true;
   }
 

@@ -27,6 +27,17 @@ export function cursorAt({ entries, timeline }: Schedule, timeMs: number): Curso
   return { index, positionMs };
 }
 
+/** Where a gone output last saved the queue. If that was before the last command, or another queue, where that left it. */
+export function lastHeard(
+  { entries, timeline }: Schedule,
+  saved: { song?: string; positionMs: number; timeMs: number },
+): Cursor {
+  const from = (first: number): number => entries.findIndex(({ song_id }, at) => at >= first && song_id === saved.song);
+  const index = from(timeline.index) < 0 && timeline.repeat === 'all' ? from(0) : from(timeline.index);
+  if (index >= 0 && saved.timeMs > timeline.time_ms) return { index, positionMs: saved.positionMs };
+  return { index: timeline.index, positionMs: timeline.position_ms };
+}
+
 /** What plays when the entry at `index` ends by itself. */
 export function indexAfter({ entries, timeline: { repeat } }: Schedule, index: number): number {
   if (repeat === 'one') return index;

@@ -6,6 +6,7 @@ import { savedQueue } from '../api/personal';
 import { t } from '../i18n/index.svelte';
 import { connection } from '../library/connection.svelte';
 import { player } from '../player/player.svelte';
+import { upNext } from '../player/queue';
 import { session as login } from '../session.svelte';
 import { toast } from '../ui/toasts.svelte';
 import { newId, readSession, sendCommand, type Command, type Device, type Events, type Session } from './api';
@@ -18,6 +19,8 @@ import { beforeLoad, beforeSkip, nextStep } from './reconnect';
 
 /** Long enough for a remote control to reload, or to move to another node. */
 const aloneMs = 5_000;
+/** For the network to come back after sleep. Whoever lets a device play for longer wants to hear it. */
+const wakingMs = 30_000;
 
 /**
  * Decides which session this browser follows, if any, and moves the sound between devices. That choice is in
@@ -39,8 +42,8 @@ export class Together implements Place {
   #attachedFor: number | null = null;
   /** This output went on by itself when no node answered. */
   #cutOff = false;
-  /** This device fell asleep while it played its own queue, and has had no reply or use since. */
-  #slept = false;
+  /** When this device woke from a sleep in which it played. Null after the next reply or use. */
+  #wokeAt: number | null = null;
   /** A session that only a Subsonic app drives never has company, and must stay for the app's next command. */
   #hadCompany: boolean;
   #aloneTimer: ReturnType<typeof setTimeout> | undefined;
@@ -113,7 +116,7 @@ export class Together implements Place {
         if (from && !from.following) await sendCommand(this.user, { action: 'attach', device: from.id });
       } catch (error) {
         // A device that has just gone to sleep is still listed.
-        if (!(error instanceof ApiError && error.status === 409)) throw error;
+        if (!(error instanceof ApiError && error.problem.message_id === 'listening_device_silent')) throw error;
         const saved = await savedQueue();
         if (saved.songs[saved.current]?.id !== from!.song_id) throw error;
         return player.playSongs(saved.songs, saved.current, saved.position_ms / 1000);
@@ -157,6 +160,10 @@ export class Together implements Place {
   join(host: string, listens: boolean): Promise<void> {
     if (listens) player.playback.unlock();
     return this.#move(async () => {
+      if (listens && host === this.user) {
+        this.#follow(await readSession(host));
+        return this.playHere();
+      }
       // A phone that only adds songs must not silence its user's speaker.
       const hasJoined = host === this.user || this.others.some(({ following }) => following === host);
       if (!listens && hasJoined && !this.followed?.isOutput) this.#follow(await readSession(host));
@@ -178,18 +185,17 @@ export class Together implements Place {
   }
 
   leaveIfUnused(): void {
-    const { session, outputDevice } = this.followed!;
+    const { session, outputDevice, queue } = this.followed!;
     const offline = !connection.reachable || !this.presence.connected;
-    if (offline || this.#isAlone || (!session.open && !outputDevice)) this.#unfollow();
+    const abandoned = !session.open && !outputDevice && upNext(queue).length === 0;
+    if (offline || this.#isAlone || abandoned) this.#unfollow();
   }
 
   // ---- what the nodes report
 
   receive(events: Events): void {
     if (events.following !== this.following) return;
-    // The listener has gone on with another device, which could not tell this one.
-    if (this.#slept && !this.followed && this.others.some(({ playing }) => playing)) player.playback.pause();
-    this.#slept = false;
+    this.#yieldAfterSleep();
     const { session, session_error: error } = events;
     if (this.following && (error === 'ended' || error === 'removed')) {
       toast(t(`together.${error}`));
@@ -218,12 +224,25 @@ export class Together implements Place {
   }
 
   wokeUp(): void {
-    this.#slept = !this.followed;
+    this.#wokeAt = performance.now();
+  }
+
+  /** The listener may have gone on with another device, which could not tell this one. */
+  #yieldAfterSleep(): void {
+    const isWaking = this.#wokeAt !== null && performance.now() - this.#wokeAt < wakingMs;
+    this.#wokeAt = null;
+    // The session itself silences this device if another one plays it.
+    const playsApart = ({ playing, following }: Device): boolean =>
+      playing && (!following || following !== this.following);
+    if (!isWaking || !this.others.some(playsApart)) return;
+    if (this.followed) this.followed.pauseHere();
+    else player.playback.pause();
   }
 
   /** What the listener does with the own queue while the session is unknown wins over that session. */
   #noteOwnUse(): void {
-    player.used = this.#slept = false;
+    player.used = false;
+    this.#wokeAt = null;
     if (this.followed) return;
     this.#uses += 1;
     const rejoins = this.#moves === 0 && !!this.following;
@@ -363,10 +382,10 @@ export class Together implements Place {
     const { followed } = this;
     if (!followed?.isHost || !followed.sounds) return;
     const { session, entries } = followed;
-    const upNext = session.entries.filter(({ up_next }, at) => up_next && followed.isKnown(entries[at]));
+    const added = session.entries.filter(({ up_next }, at) => up_next && followed.isKnown(entries[at]));
     this.#memory.note(
       followed.replica.confirmed,
-      upNext.map(({ id }) => id),
+      added.map(({ id }) => id),
     );
   }
 

@@ -8,7 +8,7 @@ import type { Session } from '../../src/together/api';
 import { launch } from './browser';
 import { Account, Listener, whileFrozen } from './listener';
 import { KadenzaNode, tone } from './node';
-import { fallsSilent, interrupt, rampS, sounds, titles, uploadRamp, uploadTimecode } from './timecode';
+import { fallsSilent, interrupt, rampS, songS, sound, sounds, titles, uploadRamp, uploadTimecode } from './timecode';
 
 let browser: Browser;
 /** Stays awake while the other one is frozen. */
@@ -128,6 +128,68 @@ it('goes on from where a sleeping output stopped, and is not called back when th
   await laptop.dock.getByText('Two').waitFor();
   await sounds(remote.page, 'Two');
   expect((await session()).timeline.index).toBe(1);
+});
+
+it.each([
+  ['Next', 1],
+  ['Previous', 0],
+  ['the link', 0],
+])('goes on with %s from where a gone output was, not from what ran by unheard', async (control, index) => {
+  const link = await laptop.invite();
+  const { entries } = await command({ action: 'output', device: 'gone' });
+  await fallsSilent(laptop.page);
+  const unheard = await command({ action: 'skip', entry: entries[0].id, position_ms: (songS - 1) * 1000 });
+  await expect.poll(session).toSatisfy(({ current }: Session) => current.index === 1 && current.position_ms > 5_000);
+  if (control === 'the link') {
+    await laptop.visit(new URL(link).pathname);
+    await laptop.button('Listen here').click();
+  } else {
+    await laptop.press(control);
+  }
+  await expect.poll(() => sound(laptop.page)).not.toBeNull();
+  await expect.poll(session).toMatchObject({ timeline: { index, paused: false } });
+  expect((await session()).timeline.time_ms).toBeGreaterThan(unheard.timeline.time_ms);
+});
+
+it('keeps Up next when a remote control whose output has closed picks other music', async () => {
+  const remote = await openRemote();
+  await command({ action: 'add', songs: [songs[1].id] });
+  await laptop.page.goto('about:blank');
+  await remote.strip.getByText('The device that was playing is gone').waitFor();
+  await remote.visit(album);
+  await remote.tap('Three');
+  await sounds(remote.page, 'Three');
+  await expect.poll(() => remote.queued()).toEqual(['One', 'Two', 'Three', 'Two', 'Four']);
+});
+
+it('silences a waking output whose remote control has gone on with other music', async () => {
+  const remote = await openRemote(awake);
+  await whileFrozen(browser, async () => {
+    await remote.choose('Stop controlling');
+    await remote.visit(album);
+    await Promise.all([remote.page.waitForResponse(/playing=1/), remote.tap('Three')]);
+    await sounds(remote.page, 'Three', 9);
+  });
+  await laptop.button('Play', laptop.dock).waitFor();
+  await fallsSilent(laptop.page);
+  await sounds(remote.page, 'Three');
+});
+
+it('keeps the queue of an open session from the host’s other devices', async () => {
+  const [tablet, phone] = [await open(), await open()];
+  // Listed before the laptop.
+  await tablet.page.evaluate(() => localStorage.setItem('kadenza.device.id', '0'));
+  await tablet.page.goto(node.url + album);
+  await laptop.invite();
+  await laptop.press('Pause');
+  await tablet.tap('Four');
+  await sounds(tablet.page, 'Four');
+  await phone.button('Control', phone.strip).click();
+  await phone.page.getByText('End the session first').first().waitFor();
+  await tablet.press('Pause');
+  await phone.strip.waitFor({ state: 'detached' });
+  await phone.choose('Play here');
+  await sounds(phone.page, 'One');
 });
 
 it('takes the saved queue of a listed device that does not respond, which falls silent when it wakes', async () => {

@@ -11,7 +11,7 @@ import { OutputMemory } from '../../src/together/memory';
 import { Output } from '../../src/together/output.svelte';
 import { beforeLoad, beforeSkip, nextStep, stillDecides } from '../../src/together/reconnect';
 import { leaderOf } from '../../src/together/tabs.svelte';
-import { cursorAt, driftMs, jumpMs, predict, type Cursor } from '../../src/together/timeline';
+import { cursorAt, driftMs, jumpMs, lastHeard, predict, type Cursor } from '../../src/together/timeline';
 import { song } from './fixtures';
 import { fakeLocalStorage } from './storage';
 
@@ -38,6 +38,18 @@ describe('the timeline', () => {
     [{ repeat: 'all', index: 2 }, 180_000 * 1e6 + 61_000, 0, 1_000],
   ] as const)('%o at %d', (timeline, timeMs, index, positionMs) => {
     expect(cursorAt(sessionOf(timeline), timeMs)).toEqual({ index, positionMs });
+  });
+
+  it.each([
+    ['a later song', 'off', 's3', 1e9, 2, 9_000],
+    ['the same song', 'off', 's2', 101, 1, 9_000],
+    ['a song before the last command', 'off', 's3', 99, 1, 500],
+    ['another queue', 'off', 'other', 101, 1, 500],
+    ['a song that was skipped since', 'off', 's1', 101, 1, 500],
+    ['the next round', 'all', 's1', 101, 0, 9_000],
+  ] as const)('finds where a gone output was from its save of %s', (_, repeat, song, timeMs, index, positionMs) => {
+    const session = sessionOf({ index: 1, position_ms: 500, time_ms: 100, repeat });
+    expect(lastHeard(session, { song, positionMs: 9_000, timeMs })).toEqual({ index, positionMs });
   });
 
   it('measures drift across the end of a song', () => {
