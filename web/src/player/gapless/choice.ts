@@ -25,7 +25,8 @@ const scanBytesMax: Record<string, number | undefined> = { flac: 4e6, mp3: 16e6 
 const supports = (type: string) => !isWebKit() && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
 
 /** What a remux has to fetch before it reaches that position. */
-export const scanBytes = (song: Song, atS: number): number => (kept.has(song.id) ? 0 : (song.size * atS * 1000) / song.duration_ms);
+export const scanBytes = (song: Song, atS: number): number =>
+  kept.has(song.id) ? 0 : (song.size * atS * 1000) / song.duration_ms;
 
 /** Null if the song has to play in an element of its own. */
 export function feedFor(song: Song, atS: number): Feed | null {
