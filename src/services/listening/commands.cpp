@@ -209,7 +209,9 @@ class CommandRun {
   }
 
   Result<void> attach() {
-    if (open_ && !context_.online.empty() && command_.device != state_.host.device) {
+    const auto hosts = context_.online.count(context_.host.key());
+    if (open_ && is_in_use(context_.online.size() > hosts, hosts > 0, queue_.runs()) &&
+        command_.device != state_.host.device) {
       return core::fail(Errc::kConflict,
                         core::message("listening_in_use",
                                       "That device's queue would replace the one of your open session. End "

@@ -23,6 +23,7 @@ class QueueEditor {
   /// `state` is read from `document`.
   QueueEditor(const SessionState& state, core::WallTime now, Document& document, const NextStamp& next);
 
+  bool runs() const { return !current_.paused && current_id() != 0; }
   /// The entries after the current one.
   std::span<const core::SessionEntry> upcoming() const;
 

@@ -67,6 +67,12 @@ std::string timeline_field(std::uint64_t list);
 SessionState read_session(const Document& document);
 std::unexpected<core::Error> session_not_open();
 
+/// Whether friends would miss an open session's queue: a guest follows it, or it plays for its host. Phones
+/// that only add songs are offline while they are locked.
+inline bool is_in_use(bool guest_online, bool host_online, bool runs) {
+  return guest_online || (host_online && runs);
+}
+
 /// Finds the anchor's entry in the queue. If it is gone, the one that has taken its place plays from its
 /// start.
 core::Timeline resolve(const stored::Timeline& anchor, std::span<const core::SessionEntry> entries,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -247,7 +248,10 @@ Task<Result<Sessions::Session>> Sessions::choose_device(Principal who, bool need
   const auto output = session ? session->participants.front().device : std::string();
   const bool has_queue = session && !session->entries->empty();
   const bool runs = session && !session->current.paused && session->current.index < session->entries->size();
-  const bool is_open = session && session->open;
+  const bool in_use = session && session->open &&
+                      is_in_use(std::any_of(session->participants.begin() + 1, session->participants.end(),
+                                            std::mem_fn(&core::Participant::online)),
+                                session->participants.front().online, runs);
   auto devices = parts_.hub.devices().of(who.key());
   std::erase_if(devices, [&](const auto& device) {
     return !device.following.empty() && device.following != who.login();
@@ -262,11 +266,11 @@ Task<Result<Sessions::Session>> Sessions::choose_device(Principal who, bool need
             "friend's session there."));
   }
   const auto plays_alone = [&](const core::Device& device) {
-    return device.following.empty() && device.playing && !is_open;
+    return device.following.empty() && device.playing && !in_use;
   };
   const auto best = std::ranges::max(devices, {}, [&](const core::Device& device) {
     const bool follows = !device.following.empty();
-    return std::tuple(device.id == output && follows && (is_open || runs), plays_alone(device),
+    return std::tuple(device.id == output && follows && (in_use || runs), plays_alone(device),
                       device.id == output, follows, device.song.has_value());
   });
 
@@ -275,7 +279,7 @@ Task<Result<Sessions::Session>> Sessions::choose_device(Principal who, bool need
   if (plays_alone(best) || (needs_output && !has_queue && best.following.empty() && best.song)) {
     command.action = Action::kAttach;
   } else if (needs_output &&
-             (best.id != output || best.following.empty() || (is_open && runs && !best.playing))) {
+             (best.id != output || best.following.empty() || (in_use && runs && !best.playing))) {
     // Choosing the output again ends a pause of that device alone, as after a phone call.
     command.action = Action::kOutput;
   } else {

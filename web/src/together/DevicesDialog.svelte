@@ -22,7 +22,10 @@
     return ranked.find(({ playing }) => playing) ?? (self?.playing ? undefined : ranked.find(hasMusic));
   });
   /** Handing over this device's own queue would replace the one that friends are listening to. */
-  const inUse = $derived(together.session?.open && together.session.participants.some(({ online }) => online));
+  const inUse = $derived(
+    together.session?.open &&
+      together.session.participants.some(({ online }, at) => online && (at > 0 || !together.session!.timeline.paused)),
+  );
 
   function hasMusic({ id, following, song_id, playing }: Device): boolean {
     return following ? playing || id === output : song_id !== null;

@@ -163,6 +163,10 @@ TEST_F(SessionCommands, GuestsJoinFirstAndCannotActAsTheHost) {
 TEST_F(SessionCommands, AnotherDevicesQueueDoesNotReplaceAnOpenSessionInUse) {
   apply({.action = kOutput, .device = "laptop"});
   apply({.action = kAttach, .device = "tablet"});
+  online = {"ana"};
+  EXPECT_EQ(error_of("ana", {.action = kAttach, .device = "tablet"}), Errc::kConflict);
+  apply({.action = kPause});
+  apply({.action = kAttach, .device = "tablet"});
   online = {"bea"};
   EXPECT_EQ(error_of("ana", {.action = kAttach, .device = "tablet"}), Errc::kConflict);
   apply({.action = kAttach, .device = "laptop"});

@@ -179,6 +179,17 @@ TEST_F(Polls, AnAppHasControlOnceTheDeviceFollows) {
   EXPECT_TRUE(reply_of(std::move(control)));
 }
 
+TEST_F(Polls, AnAppControlsTheDeviceThatPlaysAlthoughASessionWasLeftOpen) {
+  load.device = "laptop";
+  send(load);
+  send({.action = Action::kOpen});
+  phone.playing = true;
+  auto pending = waiting_poll();
+  start(sessions.take_control({"ana"}, true, core::Deadline::max()));
+  EXPECT_NE(reply_of(std::move(pending)).value().attach, 0U);
+  engine.run_for(1min);
+}
+
 TEST_F(Polls, ClosingTheOutputPausesAPrivateSession) {
   send(load);
   phone.following = "ana";
