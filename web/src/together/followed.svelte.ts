@@ -242,7 +242,8 @@ export class FollowedSession implements Programme {
 
   #becomeOutput(positionMs: number): void {
     const { devices, device } = this.place;
-    const moved = this.isHost || devices.some(({ id, following }) => id !== device && following === this.session.host);
+    const others = devices.filter(({ id, following }) => id !== device && following === this.session.host);
+    const moved = this.isHost || others.some(({ playing }) => playing);
     const entry = this.entries[this.index];
     if (moved && entry && !this.source.hasSounded) this.takenOver = { entry, timeS: positionMs / 1000 };
     this.source.rejoin();
