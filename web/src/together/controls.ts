@@ -49,7 +49,7 @@ export class SessionControls extends FollowedSession implements Shared {
     if (!this.isHost) return this.#suggest(songs);
     await this.replica.settled();
     const fresh = { ...queues.emptyQueue, nextKey: this.queue.nextKey };
-    if (!this.runs) return this.choose(queues.startRadio(fresh, radio, songs), 0);
+    if (!this.runs || this.#isNowhere) return this.choose(queues.startRadio(fresh, radio, songs), 0);
     this.backlog = emptied(this.backlog);
     const entries = this.session.entries.filter(({ up_next }, at) => at > this.index && !up_next).map(({ id }) => id);
     if (entries.length > 0 && !(await this.#control({ action: 'remove', entries }))) return;
@@ -168,7 +168,8 @@ export class SessionControls extends FollowedSession implements Shared {
     const saved = await savedQueue().catch(() => null);
     if (!saved) return;
     const { index, positionMs } = lastHeard(this.session, {
-      song: saved.songs[saved.current]?.id,
+      songs: saved.songs.map(({ id }) => id),
+      current: saved.current,
       positionMs: saved.position_ms,
       timeMs: Date.parse(saved.changed ?? ''),
     });

@@ -27,14 +27,25 @@ export function cursorAt({ entries, timeline }: Schedule, timeMs: number): Curso
   return { index, positionMs };
 }
 
-/** Where a gone output last saved the queue. If that was before the last command, or another queue, where that left it. */
+/**
+ * Where a gone output last saved the queue. A save of another queue, or from before the last command, tells nothing, and
+ * then it is where that command left the session. The node's clock dates a save and may be wrong, so the place counts too.
+ */
 export function lastHeard(
   { entries, timeline }: Schedule,
-  saved: { song?: string; positionMs: number; timeMs: number },
+  saved: { songs: string[]; current: number; positionMs: number; timeMs: number },
 ): Cursor {
-  const from = (first: number): number => entries.findIndex(({ song_id }, at) => at >= first && song_id === saved.song);
-  const index = from(timeline.index) < 0 && timeline.repeat === 'all' ? from(0) : from(timeline.index);
-  if (index >= 0 && saved.timeMs > timeline.time_ms) return { index, positionMs: saved.positionMs };
+  const { songs, current, positionMs } = saved;
+  const fits = (at: number): boolean =>
+    at in entries &&
+    entries[at].song_id === songs[current] &&
+    (at === 0 || entries[at - 1].song_id === songs[current - 1]);
+  const isLater = (at: number): boolean =>
+    at > timeline.index || (at === timeline.index && positionMs >= timeline.position_ms);
+  // The indices differ in a long list.
+  const places = [current, ...entries.keys()].filter(fits);
+  const index = places.find(isLater) ?? (timeline.repeat === 'all' ? places[0] : undefined);
+  if (index !== undefined && saved.timeMs > timeline.time_ms) return { index, positionMs };
   return { index: timeline.index, positionMs: timeline.position_ms };
 }
 

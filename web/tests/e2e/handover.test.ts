@@ -151,6 +151,29 @@ it.each([
   expect((await session()).timeline.time_ms).toBeGreaterThan(unheard.timeline.time_ms);
 });
 
+it('plays a radio on the device that starts it when the output has gone', async () => {
+  await laptop.invite();
+  await command({ action: 'output', device: 'gone' });
+  await fallsSilent(laptop.page);
+  await laptop.visit(`/artist/${songs[0].artist_id}`);
+  await laptop.button('Start radio').click();
+  await expect.poll(() => sound(laptop.page)).not.toBeNull();
+});
+
+it('counts nothing as heard on a guest’s phone that only adds songs', async () => {
+  const link = await laptop.invite();
+  const guest = await Account.create(node, `guest${users}`);
+  const [phone, speaker] = [await open(guest), await open(guest)];
+  await phone.page.goto(link);
+  await phone.button('Only add songs').click();
+  await phone.strip.getByText('Adding songs').waitFor();
+  await command({ action: 'skip', entry: (await session()).entries[0].id, position_ms: 73_000, paused: true });
+  await speaker.join(user);
+  await command({ action: 'play' });
+  await sounds(speaker.page, 'One', 79);
+  expect(await guest.api('GET', '/me/songs?order=recent')).toHaveProperty('items', []);
+});
+
 it('keeps Up next when a remote control whose output has closed picks other music', async () => {
   const remote = await openRemote();
   await command({ action: 'add', songs: [songs[1].id] });
@@ -182,6 +205,7 @@ it('keeps the queue of an open session from the host’s other devices', async (
   await tablet.page.goto(node.url + album);
   await laptop.invite();
   await laptop.press('Pause');
+  await (await open(await Account.create(node, `guest${users}`))).join(user);
   await tablet.tap('Four');
   await sounds(tablet.page, 'Four');
   await phone.button('Control', phone.strip).click();
@@ -189,6 +213,8 @@ it('keeps the queue of an open session from the host’s other devices', async (
   await tablet.press('Pause');
   await phone.strip.waitFor({ state: 'detached' });
   await phone.choose('Play here');
+  await phone.strip.getByText('Listening together').waitFor();
+  await phone.press('Play');
   await sounds(phone.page, 'One');
 });
 

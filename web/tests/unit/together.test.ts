@@ -41,16 +41,23 @@ describe('the timeline', () => {
   });
 
   it.each([
-    ['a later song', 'off', 's3', 1e9, 2, 9_000],
-    ['the same song', 'off', 's2', 101, 1, 9_000],
-    ['a song before the last command', 'off', 's3', 99, 1, 500],
-    ['another queue', 'off', 'other', 101, 1, 500],
-    ['a song that was skipped since', 'off', 's1', 101, 1, 500],
-    ['the next round', 'all', 's1', 101, 0, 9_000],
-  ] as const)('finds where a gone output was from its save of %s', (_, repeat, song, timeMs, index, positionMs) => {
-    const session = sessionOf({ index: 1, position_ms: 500, time_ms: 100, repeat });
-    expect(lastHeard(session, { song, positionMs: 9_000, timeMs })).toEqual({ index, positionMs });
-  });
+    ['a later song', {}, 'aab', 2, 101, 2, 9_000],
+    ['a song that is queued twice', { index: 0 }, 'aab', 1, 101, 1, 9_000],
+    ['a long list', {}, 'xyzaab', 5, 101, 2, 9_000],
+    ['the time before the last command', {}, 'aab', 2, 99, 1, 500],
+    ['another queue', {}, 'b', 0, 101, 1, 500],
+    ['a place that was skipped since', { index: 2 }, 'aab', 0, 101, 2, 500],
+    ['a place before a seek, on a fast clock', { position_ms: 30_000 }, 'aab', 1, 101, 1, 30_000],
+    ['the next round', { index: 2, repeat: 'all' }, 'aab', 0, 101, 0, 9_000],
+  ] as const)(
+    'finds where a gone output was from its save of %s',
+    (_, change, songs, current, timeMs, index, positionMs) => {
+      const { timeline } = sessionOf({ index: 1, position_ms: 500, time_ms: 100, ...change });
+      const entries = [entry(1, 'a'), entry(2, 'a'), entry(3, 'b')];
+      const saved = { songs: [...songs], current, positionMs: 9_000, timeMs };
+      expect(lastHeard({ entries, timeline }, saved)).toEqual({ index, positionMs });
+    },
+  );
 
   it('measures drift across the end of a song', () => {
     const end = { index: 0, positionMs: 59_900 };
