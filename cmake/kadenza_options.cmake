@@ -66,9 +66,6 @@ if(KADENZA_SANITIZE)
   endif()
 endif()
 
-if(KADENZA_PLANTED_BUGS)
-  add_compile_definitions(KADENZA_PLANTED_BUGS)
-endif()
 # Frames of coroutines come from malloc: Asio's own store has no room for those over 1 KB and drops another for each, and
 # AddressSanitizer would not see that one is used after its end.
 add_compile_definitions(
