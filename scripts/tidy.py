@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Runs clang-tidy on the C++ files added since the release, and reports nothing in older files.
 
-Most of its time goes to library headers, so the new files of a target are checked as one translation unit. Results are
-cached by content in the user's cache folder, which all checkouts share.
+Library headers would take most of its time. So the new files of a target are checked as one translation unit, the
+common headers are precompiled, and tidy_scope.cpp keeps the checks out of them. Results are cached by content in the
+user's cache folder, which all checkouts share.
 """
+import argparse
 import dataclasses
 import functools
 import hashlib
@@ -27,11 +29,14 @@ import headers  # noqa: E402
 BUILD = ROOT / "build/tidy-new"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kadenza-dev/tidy"
 TIDY = "clang-tidy-16"
+CLANG = "clang++-16"
+PLUGIN = BUILD / "tidy_scope.so"
+PRECOMPILED = BUILD / "boost.pch"
 # Left to `scripts/lint --tidy`.
 CHECKS = ",".join([
     # These look at the main file, which here is a list of includes.
     "-clang-analyzer-*", "-misc-unused-using-decls", "-bugprone-suspicious-include",
-    # A fifth of the checking time, for faults that the naming rules and C++23 mostly reject.
+    # The naming rules and C++23 reject most of these faults.
     "-bugprone-reserved-identifier", "-bugprone-stringview-nullptr",
     # Coroutines must take parameters by value: a reference would dangle.
     "-performance-unnecessary-value-param",
@@ -49,6 +54,15 @@ class Unit:
     def inputs(self) -> set[Path]:
         return {path.resolve() for file in self.files for path in (file, *headers.included(file))}
 
+    def size(self) -> int:
+        return sum(file.stat().st_size for file in self.files)
+
+    def mentions(self, text: str) -> bool:
+        return any(text in file.read_text() for file in self.inputs())
+
+
+PLUGIN_UNIT = Unit("tidy_scope", ["-std=c++17", "-isystem/usr/lib/llvm-16/include"], [ROOT / "scripts/tidy_scope.cpp"])
+
 
 def output(*command: str | Path) -> str:
     return subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.PIPE, text=True).stdout
@@ -56,14 +70,15 @@ def output(*command: str | Path) -> str:
 
 def configure() -> None:
     """Writes the compile commands of all targets and generates the protobuf headers. Compiles nothing."""
-    output("cmake", "-B", BUILD, "-G", "Ninja", "-DCMAKE_CXX_COMPILER=clang++-16", "-DKADENZA_FUZZ=ON",
+    output("cmake", "-B", BUILD, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={CLANG}", "-DKADENZA_FUZZ=ON",
            "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON")
     targets = output("ninja", "-C", BUILD, "-t", "targets", "all")
     output("ninja", "-C", BUILD, *re.findall(r"^(\w\S*\.pb\.h):", targets, re.MULTILINE))
 
 
-def units_of(new: set[Path]) -> list[Unit]:
-    units: dict[str, Unit] = {}
+def units_of(new: set[Path]) -> dict[str, Unit]:
+    """The unit of each target, which has no files if none of them is new."""
+    units = {PLUGIN_UNIT.target: PLUGIN_UNIT}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
         words = shlex.split(entry["command"])
         end = words.index("-o")
@@ -75,7 +90,18 @@ def units_of(new: set[Path]) -> list[Unit]:
             unit.files.append(Path(entry["file"]))
     # What is left are headers that only older files include.
     units[HEADERS_TARGET].files = sorted(new.difference(*(unit.inputs() for unit in units.values())))
-    return [unit for unit in units.values() if unit.files]
+    return units
+
+
+def covering(units: list[Unit], files: set[Path]) -> list[Unit]:
+    """The units of these files. For a header that none of those includes, the smallest unit that does."""
+    chosen = [unit for unit in units if files.intersection(unit.files)]
+    left = files.difference(*(unit.inputs() for unit in chosen))
+    for unit in sorted(units, key=Unit.size):
+        if left and left & unit.inputs():
+            chosen.append(unit)
+            left -= unit.inputs()
+    return chosen
 
 
 @functools.cache
@@ -84,49 +110,80 @@ def version() -> str:
 
 
 def cache_key(unit: Unit) -> str:
-    files = [Path(__file__).resolve(), ROOT / ".clang-tidy", *sorted(unit.inputs())]
-    if any('.pb.h"' in file.read_text() for file in unit.inputs()):
+    files = [Path(__file__).resolve(), *PLUGIN_UNIT.files, ROOT / ".clang-tidy", *sorted(unit.inputs())]
+    if unit.mentions('.pb.h"'):
         files += sorted((ROOT / "proto").glob("*.proto"))
     parts = [version(), *unit.flags, *(f"{file}\0{file.read_text()}" for file in files)]
     return hashlib.sha256("\0".join(parts).replace(str(ROOT), "").encode()).hexdigest()
 
 
 def findings(unit: Unit, new: set[Path]) -> list[str]:
-    """Only a clean result is cached."""
-    stamp = CACHE / cache_key(unit)
-    if stamp.exists():
-        return []
     source = BUILD / f"{unit.target}.cpp"
     source.write_text("".join(f'#include "{file}"\n' for file in unit.files))
     names = "|".join(re.escape(file.name) for file in unit.inputs() & new)
+    flags = [*unit.flags, "-w"]
+    if unit.mentions("<boost/asio"):
+        flags += ["-include-pch", str(PRECOMPILED)]
     result = subprocess.run([TIDY, "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--checks={CHECKS}",
-                             f"--header-filter=/({names})$", source, "--", *unit.flags, "-w"],
+                             f"--load={PLUGIN}", f"--header-filter=/({names})$", source, "--", *flags],
                             capture_output=True, text=True)
     reported = FINDING.split(result.stdout)[1:]
     # The header filter also lets through a finding in an older file that has a note in a new one.
     found = [one for one in reported if Path(one.partition(":")[0]).resolve() in new or "clang-diagnostic-error" in one]
     if result.returncode not in (0, 1) or (result.returncode and not reported):
         found.append(f"{TIDY} failed on {unit.target}:\n{result.stderr}")
+    return found
+
+
+def prepare(flags: list[str]) -> None:
+    """Builds the plugin and the precompiled header, and makes sure that a fault is still found with them."""
+    output(CLANG, *PLUGIN_UNIT.flags, "-shared", "-fPIC", *PLUGIN_UNIT.files, "-o", PLUGIN)
+    output(CLANG, *flags, "-w", "-fpch-instantiate-templates", "-xc++-header", ROOT / "src/core/boost_pch.hpp",
+           "-o", PRECOMPILED)
+    faulty = (BUILD / "faulty.hpp").resolve()
+    faulty.write_text("#include <boost/asio.hpp>\nnamespace kadenza { int* none = 0; }\n")
+    found = "".join(findings(Unit("faulty", flags, [faulty]), {faulty}))
+    if "modernize-use-nullptr" not in found:
+        sys.exit(f"{TIDY} overlooks the fault in {faulty}\n{found}")
+
+
+def check(unit: Unit, new: set[Path]) -> list[str]:
+    """Only a clean result is cached."""
+    stamp = CACHE / cache_key(unit)
+    found = findings(unit, new)
     if not found:
         stamp.touch()
     return found
 
 
-def main() -> int:
+def main(files: list[Path]) -> int:
     if not shutil.which(TIDY):
         print(f"clang-tidy: skipped, because other versions than Debian 12's {TIDY} judge the same code differently")
         return 0
     new = set(source_files("c++", only_new=True))
-    print(f"clang-tidy: {len(new)} files", flush=True)
-    if not new:
+    wanted = new & {file.resolve() for file in files} if files else new
+    print(f"clang-tidy: {len(wanted)} files", flush=True)
+    if not wanted:
         return 0
     configure()
+    units = units_of(new)
+    stale = [unit for unit in covering(list(units.values()), wanted) if not (CACHE / cache_key(unit)).exists()]
+    if not stale:
+        return 0
+    prepare(units["kadenza_tier_default"].flags)
     CACHE.mkdir(parents=True, exist_ok=True)
+    stale.sort(key=Unit.size, reverse=True)  # so that no core finishes alone
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        found = {one for some in pool.map(lambda unit: findings(unit, new), units_of(new)) for one in some}
+        found = {one for some in pool.map(lambda unit: check(unit, new), stale) for one in some}
     print("".join(sorted(found)), end="")
     return 1 if found else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("files", nargs="*", type=Path, metavar="FILE",
+                        help="check only the units of these files; older files and other languages are ignored")
+    given = parser.parse_args().files
+    if missing := [str(file) for file in given if not file.is_file()]:
+        parser.error(f"no such file: {', '.join(missing)}")
+    sys.exit(main(given))
