@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """The scripts behind ./test must not report a failure as a success, or overlook a file."""
+import os
 import shutil
 import socket
 import subprocess
@@ -86,3 +87,18 @@ def test_an_isolated_command_has_its_own_ports(hosts):
         assert subprocess.run([sys.executable, "-c", bind], capture_output=True).returncode != 0
         assert script("isolate", sys.executable, "-c", bind).returncode == 0
     assert script("isolate", "ip", "route", "show", "default").stdout == ""
+
+
+def test_an_idle_command_keeps_its_exit_code():
+    assert script("idle", "sh", "-c", "exit 3").returncode == 3
+
+
+def test_an_idle_command_ends_with_its_caller():
+    work = "set -m; sleep 600 & echo $!; wait"  # in a process group of its own, like a compiler under Ninja
+    command = ["sh", "-c", '"$@" & wait', "caller", REPOSITORY / "scripts/idle", "bash", "-c", work]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as caller:
+        sleeper = int(caller.stdout.readline())
+        priority, session = os.getpriority(os.PRIO_PROCESS, sleeper), os.getsid(sleeper)
+        caller.kill()
+        assert caller.stdout.read() == b""  # returns when no process has the pipe
+    assert priority == 19 and session != os.getsid(0)
