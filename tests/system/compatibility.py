@@ -34,6 +34,10 @@ class Release:
         return RELEASED / str(self) / "member.tar.xz"
 
     @property
+    def pair(self):
+        return RELEASED / str(self) / "pair.tar.xz"
+
+    @property
     def record(self):
         return RELEASED / str(self) / "record.json"
 

@@ -25,7 +25,7 @@ urllib3.disable_warnings()
 JOURNEYS = {line for line in (REPOSITORY / "tests/journeys.txt").read_text().splitlines() if line.startswith("test_")}
 RELEASES = [commit[:7] for commit in (REPOSITORY / "tests/system/released/commits").read_text().split()]
 RELEASE_FIXTURES = {"first_released_binary": RELEASES[0], "second_released_binary": RELEASES[1],
-                    "pre_holds_released_binary": "ee4ac33"}
+                    "pre_holds_released_binary": "ee4ac33", "pre_proof_released_binary": "baa607b"}
 
 
 def pytest_configure(config):
@@ -227,6 +227,12 @@ def second_released_binary():
 def pre_holds_released_binary():
     """The same for 0.5.0, the last release without holds and the trash."""
     return build_released(RELEASE_FIXTURES["pre_holds_released_binary"])
+
+
+@pytest.fixture(scope="session")
+def pre_proof_released_binary():
+    """The same for 0.6.0, the last release that lets an overwritten file expire without proof that its audio is kept."""
+    return build_released(RELEASE_FIXTURES["pre_proof_released_binary"])
 
 
 @pytest.fixture(scope="session", params=RELEASES)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Writes library.tar.xz, member.tar.xz and record.json of the last commit in released/commits, with its binary.
+"""Writes the archives and record.json of the last commit in released/commits, with its binary.
 
 Usage: tests/system/record_release.py "$(scripts/build_released)"
 """
@@ -17,6 +17,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 import compatibility  # noqa: E402
 import released_member  # noqa: E402
+import released_pair  # noqa: E402
 import test_access  # noqa: E402
 from fixtures import formats, mp3  # noqa: E402
 from hosts import Hosts  # noqa: E402
@@ -97,16 +98,20 @@ def main(binary):
             stack.callback(node.destroy)
             return node.start() if start else node
 
-        node = new_node()
+        def new_hosts():
+            hosts = Hosts(stack.enter_context(tempfile.TemporaryDirectory()), [])
+            stack.callback(hosts.close)
+            return hosts
+
+        node = new_node(standalone=True)
         record = {"flags": compatibility.flags(node),
                   "settings": {key: compatibility.knows_setting(node, key) for key in documented_settings()},
                   "responses": compatibility.responses(new_node),
                   "routes": compatibility.table_routes(new_node, test_access.ROUTES),
                   "subsonic": {name: compatibility.has_endpoint(node, name) for name in subsonic_endpoints()},
                   **write_library(node)}
-        hosts = Hosts(stack.enter_context(tempfile.TemporaryDirectory()), [])
-        stack.callback(hosts.close)
-        record["member"] = released_member.record(Internet(hosts), binary, RELEASE.member)
+        record["member"] = released_member.record(Internet(new_hosts()), binary, RELEASE.member)
+        record["pair"] = released_pair.record(new_hosts(), binary, RELEASE.pair)
     assert all(record["settings"].values()), record["settings"]
     assert record["subsonic"] and all(record["subsonic"].values()), record["subsonic"]
     missing = {route.replace("/api/v1", "") for route in documented_routes()} - set(record["routes"])

@@ -32,8 +32,8 @@ ITUNES = plistlib.dumps({
     "Playlists": [{"Name": "Imported", "Playlist Items": [{"Track ID": 2}, {"Track ID": 1}]}]})
 
 
-def write_keys(data):
-    key = base64.b64encode(ED25519_PKCS8_PREFIX + bytes(range(32))).decode()
+def write_keys(data, key_number=0):
+    key = base64.b64encode(ED25519_PKCS8_PREFIX + bytes(range(key_number, key_number + 32))).decode()
     cluster_keys = f"cluster {base32(bytes([1] * 32))}\naccount {base32(bytes([2] * 32))}\n"
     label = "PRIVATE KEY"
     data.mkdir(mode=0o700, exist_ok=True)
@@ -43,15 +43,23 @@ def write_keys(data):
         (data / name).chmod(0o600)
 
 
-def member_on(host, binary):
-    node = host.node("--rpc", f"0.0.0.0:{RPC_PORT}", "--http", f"0.0.0.0:{HTTP_PORT}", "--https", "--name", "attic",
+def member_on(host, binary, name="attic", key_number=0):
+    node = host.node("--rpc", f"0.0.0.0:{RPC_PORT}", "--http", f"0.0.0.0:{HTTP_PORT}", "--https", "--name", name,
                      binary=binary)
+    node.name = name
     plain = host.prefix
     host.prefix = lambda: ["unshare", "--mount", "sh", "-c", f'mount --bind "$0" {MOUNT} && exec "$@"',
                            str(host.home / "mnt"), *plain()]
     (host.home / "mnt").mkdir()
-    write_keys(node.data)
+    write_keys(node.data, key_number)
     return node
+
+
+def found_cluster(node):
+    (node.data / "cluster.key").unlink()  # a new cluster makes its own
+    assert node.start().stop() == 0
+    write_keys(node.data)
+    return node.start()
 
 
 def import_itunes(node):
@@ -88,11 +96,7 @@ def record(internet, binary, archive_path):
     """Writes the archive; returns the section of the record."""
     services = Services(internet)
     try:
-        node = member_on(services.client(internet.host()), binary)
-        (node.data / "cluster.key").unlink()  # a new cluster makes its own
-        assert node.start().stop() == 0
-        write_keys(node.data)
-        node.start()
+        node = found_cluster(member_on(services.client(internet.host()), binary))
         album = node.home / "mnt/Music/The Folders/In Place"
         album.mkdir(parents=True)
         (album / "cover.jpg").write_bytes(formats.cover_jpeg(48))

@@ -7,9 +7,12 @@ import tarfile
 import compatibility
 import pytest
 import released_member
-from cluster import Cluster
+import released_pair
 from compatibility import differences
 from importing import added
+from kadenza import wait_until
+from machines import operate
+from sessions import Player
 
 RECORDS = {release: json.loads(release.record.read_text()) for release in compatibility.RELEASES}
 LAST = RECORDS[compatibility.RELEASES[-1]]
@@ -30,7 +33,7 @@ def record(release):
 
 @pytest.fixture(params=["standalone", "cluster"])
 def released_library(request, release, new_node):
-    node = new_node(start=False) if request.param == "standalone" else Cluster(new_node).add(start=False)
+    node = new_node(start=False, standalone=request.param == "standalone")
     with tarfile.open(release.library) as archive:
         archive.extractall(node.data)
     return node.start()
@@ -78,6 +81,28 @@ def test_a_folder_a_smart_playlist_an_import_and_a_domain_of_the_release_open_wh
         assert added(released_member.import_itunes(node)) == {}
         assert node.stop() == 0
         node.start()
+
+
+@pytest.mark.parametrize("release", [one for one in RECORDS if "pair" in RECORDS[one]], ids=str)
+def test_holds_trash_a_suspect_file_and_a_session_of_the_release_open_whole(hosts, release, record, tmp_path):
+    pair = record["pair"]
+    owner, friend = nodes = released_pair.restored(hosts, release.pair, pair)
+    for restart in (False, True):
+        for node in nodes:
+            assert not restart or node.stop() == 0
+            node.start()
+        assert list(differences(pair["served"], released_pair.observe(*nodes))) == []
+        assert set(pair["stored"]) <= {released_pair.digest(file.read_bytes()) for file in friend.blobs().values()}
+
+    operate(friend, "folder", "restore", f"{released_member.MOUNT}/Music", "--to", tmp_path / "backup")
+    assert released_pair.digests(tmp_path / "backup") == pair["backup"]
+    operate(owner, "folder", "repair", f"{released_member.MOUNT}/Music/suspect.mp3")
+    assert pair["backup"].items() <= released_pair.digests(released_pair.music_of(owner)).items()
+    for entry in pair["served"]["friend"]["trash"]:
+        operate(friend, "trash", "restore", entry["id"], "--to", tmp_path / entry["id"])
+        assert list(released_pair.digests(tmp_path / entry["id"]).values()) == [entry["hash"]]
+    Player.sign_in(friend, "listener").command("repeat", repeat="all")
+    wait_until(lambda: owner.json("/listening/listener")["timeline"]["repeat"] == "all", "the session goes on")
 
 
 def test_routes_and_commands_keep_their_status_and_fields(new_node):
