@@ -139,7 +139,7 @@ def test_cloudflare_on_port_443_in_a_home_with_broken_ipv6(internet, new_service
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("name", [DESEC_NAME, pytest.param(DUCKDNS_NAME, marks=pytest.mark.full)])
+@pytest.mark.parametrize("name", [DESEC_NAME, DUCKDNS_NAME])
 def test_an_ipv6_address_is_published_beside_ipv4_while_it_is_reachable(internet, new_services, name):
     services, router = new_services(), home(internet, mapping=False).offer_ipv6()
     node = found(services.client(router.host()), *SERVE, "--http", f"[::]:{HTTP_PORT}",

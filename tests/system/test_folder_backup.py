@@ -64,7 +64,7 @@ def write_collection(root, name):
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("dead", [0, pytest.param(1, marks=pytest.mark.full)])
+@pytest.mark.parametrize("dead", [0, 1])
 def test_either_of_two_overlapping_collections_comes_back_whole(new_node, tmp_path, dead):
     cluster, roots = Cluster(new_node), [tmp_path / "Ana's music", tmp_path / "Ben's music"]
     nodes = list(cluster.grow(2))
@@ -170,7 +170,6 @@ def test_erased_files_stay_out_when_their_directory_is_renamed(new_node, tmp_pat
     wait_song(node, "One 2")
 
 
-@pytest.mark.full
 def test_odd_files_are_restored_and_stay_in_the_backup_of_the_next_node(new_node, tmp_path):
     (ben, ana), music, out = Cluster(new_node).grow(2), tmp_path / "Music", tmp_path / "out"
     (song,) = write_album(music, "One", 0, 1)
@@ -188,7 +187,6 @@ def test_odd_files_are_restored_and_stay_in_the_backup_of_the_next_node(new_node
     assert "Every file" in said(ben, "folder", "add", out, "--id", listed)
 
 
-@pytest.mark.full
 def test_a_file_that_was_deleted_before_its_backup_is_pruned_after_a_restart(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     write_album(music, "One", 0, 1)
@@ -226,7 +224,6 @@ def test_status_says_why_a_backup_is_stuck(new_node, tmp_path):
     assert "--release-copies" not in said(ana, "folder", "status")
 
 
-@pytest.mark.full
 def test_a_rename_counts_as_backed_up_only_with_its_list_entry(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     path, _ = write_album(music, "One", 0)

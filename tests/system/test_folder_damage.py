@@ -102,7 +102,6 @@ def test_a_rotten_copy_or_a_move_cut_short_does_not_replace_the_original(pair):
     assert (copy.read_bytes(), moved.read_bytes()) == (good[original.name], good[moved.name])
 
 
-@pytest.mark.full
 def test_a_file_that_rots_before_its_retag_is_copied_gets_its_earlier_tags_back(pair):
     ben, ana, music = pair
     path = collection.track(music / "a.flac", "Song", "Ana")
@@ -119,7 +118,6 @@ def test_a_file_that_rots_before_its_retag_is_copied_gets_its_earlier_tags_back(
     wait_backed_up(ana)
 
 
-@pytest.mark.full
 def test_a_file_with_read_errors_is_suspect_while_they_last(pair, tmp_path, request):
     _, ana, music = pair
     disk = FuseMirror(tmp_path / "disk", music)

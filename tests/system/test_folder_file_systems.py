@@ -71,7 +71,7 @@ def test_a_restore_needs_neither_hard_links_nor_rename_flags(new_node, nas, tmp_
     assert tree(nas.source) == tree(tmp_path / "Own")
 
 
-@pytest.mark.parametrize("failure", ["die", pytest.param("hang", marks=pytest.mark.full)])
+@pytest.mark.parametrize("failure", ["die", "hang"])
 def test_a_node_starts_and_stops_beside_a_failed_mount_which_comes_back_by_itself(new_node, nas, failure):
     (path,) = write_album(nas.source, "One", 0, 1)
     getattr(nas, failure)()
@@ -90,7 +90,6 @@ def test_a_node_starts_and_stops_beside_a_failed_mount_which_comes_back_by_itsel
         wait_until(lambda: node.audio(song["id"]).content == path.read_bytes(), "its song plays")  # noqa: B023
 
 
-@pytest.mark.full
 def test_a_nested_mount_that_hangs_leaves_the_rest_of_the_folder_working(new_node, nas):
     node, music = new_node(), nas.path.parent
     write_album(nas.source, "One", 0, 1)

@@ -4,7 +4,6 @@ import base64
 import hashlib
 import os
 
-import pytest
 from cluster import Cluster
 from fixtures import collection
 from kadenza import wait_until
@@ -71,7 +70,6 @@ def test_the_scrub_of_a_lone_node_finds_a_change_that_no_event_reports(new_node,
     wait_until(lambda: files(node)["Ana/notes.txt"].get("suspect"), "the file is suspect")
 
 
-@pytest.mark.full
 def test_a_restless_file_is_backed_up_once_a_day(new_node, tmp_path):
     music = tmp_path / "Music"
     log = write_album(music, "One", 0, 1)[0].with_name("rip.log")

@@ -436,7 +436,6 @@ def test_a_friends_upload_outlives_the_prune_and_the_retag_of_the_same_bytes(new
     assert ben.audio(wait_song(ana, "One 1")["id"]).content == content
 
 
-@pytest.mark.full
 def test_a_prune_spares_uploaded_cue_images_and_retagged_copies(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     write_album(music, "Present", 10, 1)
@@ -457,7 +456,6 @@ def test_a_prune_spares_uploaded_cue_images_and_retagged_copies(new_node, tmp_pa
     assert ben.audio(wait_song(ben, "One 1")["id"]).content == content
 
 
-@pytest.mark.full
 def test_a_retagged_copy_of_an_offline_folders_file_is_kept(new_node, tmp_path):
     (node,), music = Cluster(new_node).grow(1), tmp_path / "Music"
     (path,) = write_album(music, "One", 0, 1)

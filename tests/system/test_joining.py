@@ -135,7 +135,7 @@ def test_two_friends_merge_their_libraries(world, standalone):
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize("remover", ["joiner", pytest.param("cluster", marks=pytest.mark.full)])
+@pytest.mark.parametrize("remover", ["joiner", "cluster"])
 def test_what_one_side_has_deleted_stays_with_the_other(world, remover):
     home, friend = world.join(), begin_alone(world, standalone=True)
     careless, keeper = (friend, home) if remover == "joiner" else (home, friend)
@@ -163,7 +163,6 @@ def test_what_one_side_has_deleted_stays_with_the_other(world, remover):
     assert alternates(home) == hashes(first_rip)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_a_song_that_only_a_sleeping_member_stores_survives_the_join(world):
     friend = begin_alone(world)
@@ -183,7 +182,6 @@ def test_a_song_that_only_a_sleeping_member_stores_survives_the_join(world):
     wait_playing(world, [flacs])
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_a_removal_of_an_earlier_release_hides_nothing_in_the_cluster(world, pre_holds_released_binary):
     home, friend = world.join(), begin_alone(world, standalone=True, binary=pre_holds_released_binary)
@@ -201,7 +199,6 @@ def test_a_removal_of_an_earlier_release_hides_nothing_in_the_cluster(world, pre
     wait_playing(world, [same, flacs])
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_a_library_waits_until_the_cluster_is_upgraded(world, pre_holds_released_binary):
     home, friend = world.join(binary=pre_holds_released_binary), begin_alone(world)
@@ -220,7 +217,6 @@ def test_a_library_waits_until_the_cluster_is_upgraded(world, pre_holds_released
     back_up(friend, {})
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_a_library_without_holds_joins_an_earlier_release(world, pre_holds_released_binary):
     home = world.join(binary=pre_holds_released_binary)
@@ -298,7 +294,6 @@ def test_personal_data_arrives_before_its_users(world):
     assert sorted(one["name"] for one in ben.items("/playlists")) == names
 
 
-@pytest.mark.full
 def test_a_backup_from_before_the_join_joins_again_with_the_same_accounts(world, tmp_path):
     home, friend = world.join(), begin_alone(world)
     his = single("His", 10)
@@ -320,7 +315,6 @@ def test_a_backup_from_before_the_join_joins_again_with_the_same_accounts(world,
     assert len(account(friend, "list")["users"]) == 3
 
 
-@pytest.mark.full
 def test_a_host_whose_admin_has_another_name_keeps_that_admin(world):
     home, friend = world.join(), begin_alone(world)
     User.create(friend, "ben", "admin")

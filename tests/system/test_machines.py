@@ -139,7 +139,6 @@ def test_a_copied_data_folder_is_named(hosts):
     wait_until(lambda: "running twice" in copy.log(), "the copy logs it")
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_the_sides_of_a_partition_reunite_after_all_nodes_have_restarted(hosts):
     lan = hosts.lan()

@@ -87,7 +87,6 @@ def test_one_node_does_everything_after_a_restart(cluster, next_tune, tmp_path):
     wait_until(lambda: friend.get(f"{path}/lyrics").json().get("text") == "La la", "and the lyrics")
 
 
-@pytest.mark.full
 def test_a_node_that_is_upgraded_while_the_other_is_off_goes_on(world, pre_holds_released_binary):
     home, friend = (world.join(binary=pre_holds_released_binary) for _ in range(2))
     world.stop(friend)
@@ -161,7 +160,7 @@ def test_a_new_node_is_ready_only_with_the_catalogue(cluster, next_tune):
     assert titles(ana.at(laptop).playlist(playlist)) == [song["title"] for song in songs]
 
 
-@pytest.mark.parametrize("left_out", [("library.db*", "search"), pytest.param((), marks=pytest.mark.full)],
+@pytest.mark.parametrize("left_out", [("library.db*", "search"), ()],
                          ids=["without the database", "exact"])
 def test_a_backup_restored_while_the_friend_is_off_doubles_nothing(cluster, tmp_path, left_out):
     home, friend = cluster.grow(2)
@@ -205,7 +204,6 @@ def test_a_backup_restored_while_the_friend_is_off_doubles_nothing(cluster, tmp_
     assert len(home.json("/me/plays")["items"]) == 1
 
 
-@pytest.mark.full
 def test_a_long_playlist_opens_over_a_slow_link(cluster, next_tune):
     home = cluster.add(through_a_way=True)
     song = home.stored(next_tune())

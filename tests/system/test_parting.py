@@ -162,7 +162,6 @@ def test_a_removed_friend_continues_alone_and_a_reunion_loses_no_song(world):
     assert sorted(one["name"] for one in app.getPlaylists()["playlists"]["playlist"]) == ["Alone", "Together"]
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_a_removed_laptop_takes_its_library_to_another_cluster(world):
     home, laptop = world.join(), world.join("--no-replicas")

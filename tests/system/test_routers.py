@@ -134,7 +134,6 @@ def test_joining_an_issuer_behind_nat(internet, next_tune):
     assert "the issuer is not connected" in refusal(late)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_a_library_joins_through_a_relay(internet, next_tune):
     public = found(internet.host())

@@ -9,7 +9,7 @@ from kadenza import assert_problem, wait_until
 from machines import first_node, form_cluster, operate, token_of
 from scrobblers import API_KEY, API_SECRET, SECRETS, TOKEN, Scrobblers
 
-ALONE = ("--standalone", "--http", "127.0.0.1:4747")
+ALONE = ("--http", "127.0.0.1:4747")
 TITLE = "Año & 100% más"
 
 
@@ -98,7 +98,6 @@ def test_plays_of_apps_and_the_player_survive_an_outage_and_a_crash(hosts, lan, 
     assert [secret for secret in SECRETS if any(secret.encode() in content for content in shown)] == []
 
 
-@pytest.mark.full
 def test_unsent_plays_follow_their_user_into_a_cluster(hosts, lan, services, next_tune):
     home, friend = (first_node(hosts.host(lan)).start() for _ in range(2))
     connect_listenbrainz(friend, services)
@@ -188,7 +187,7 @@ def test_one_connection_serves_every_node_also_after_keys_rotate(hosts, lan, ser
 
 def test_a_standalone_node_keeps_its_connections_when_it_starts_a_cluster(hosts, lan, services):
     host = hosts.host(lan)
-    alone = host.node(*ALONE).start()
+    alone = host.node("--standalone", *ALONE).start()
     connect_listenbrainz(alone, services)
     alone.stop()
     founder = first_node(host).start()
