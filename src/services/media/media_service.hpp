@@ -19,6 +19,7 @@
 #include "core/task.hpp"
 #include "core/unique_fd.hpp"
 #include "rules/ingest/media_reader.hpp"
+#include "services/media/packet_hash.hpp"
 #include "services/media/transcode_messages.hpp"
 
 namespace kadenza::services::media {
@@ -32,6 +33,7 @@ struct Probe {
   std::optional<std::string> lyrics{};
   std::optional<core::Digest> stream{};  ///< of the audio alone, so retagging leaves it unchanged
   std::vector<core::Message> warnings{};
+  PacketHash packets{};
 };
 
 struct MediaOptions {

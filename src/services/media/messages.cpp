@@ -263,6 +263,9 @@ std::vector<std::uint8_t> encode_reply(const Probe& probe) {
   out.text(probe.lyrics.value_or(""), kLongTextBytesMax);
   out.messages(probe.warnings);
   for (const auto byte : probe.stream.value_or(core::Digest{}).bytes) out.number(byte);
+  for (const auto byte : probe.packets.hash.bytes) out.number(byte);
+  out.number(probe.packets.bytes);
+  out.flag(probe.packets.has_bad_checksum);
   return out.take();
 }
 
@@ -346,6 +349,9 @@ core::Result<Probe> decode_probe(std::span<const std::uint8_t> body) {
     core::Digest stream;
     for (auto& byte : stream.bytes) byte = in.number<std::uint8_t>();
     if (stream != core::Digest{}) probe.stream = stream;
+    for (auto& byte : probe.packets.hash.bytes) byte = in.number<std::uint8_t>();
+    probe.packets.bytes = in.number<std::uint64_t>();
+    probe.packets.has_bad_checksum = in.flag();
     return probe;
   });
 }

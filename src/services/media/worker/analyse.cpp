@@ -130,7 +130,7 @@ core::Result<void> decode_all(AudioFile& file, Decoder& decoder, const Decoder::
 core::Result<core::DerivedFacts> analyse(FileSource& source) {
   KADENZA_TRY(const auto container, recognise(source));
   KADENZA_TRY(const auto file, AudioFile::open(source, container));
-  KADENZA_TRY(auto decoder, Decoder::open(*file));
+  KADENZA_TRY(auto decoder, Decoder::open(*file, true));
   Measurement measurement;
   const auto decoded = decode_all(*file, decoder, [&](const AVFrame& frame) { measurement.add(frame); });
   auto facts = measurement.facts();
@@ -141,7 +141,7 @@ core::Result<core::DerivedFacts> analyse(FileSource& source) {
 core::Result<core::DerivedFacts> verify(FileSource& source) {
   KADENZA_TRY(const auto container, recognise(source));
   KADENZA_TRY(const auto file, AudioFile::open(source, container));
-  KADENZA_TRY(auto decoder, Decoder::open(*file));
+  KADENZA_TRY(auto decoder, Decoder::open(*file, true));
   FlacChecksum checksum(*file->stream().codecpar);
   const auto hash = [&](const AVFrame& frame) { checksum.add(frame, decoder.context().bits_per_raw_sample); };
   KADENZA_TRY_VOID(decode_all(*file, decoder, hash));

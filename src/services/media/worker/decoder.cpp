@@ -19,14 +19,14 @@ Decoder::Decoder(CodecContext context, bool lossless)
   if (!frame_) throw std::bad_alloc();
 }
 
-core::Result<Decoder> Decoder::open(const AudioFile& file) {
+core::Result<Decoder> Decoder::open(const AudioFile& file, bool strict) {
   const auto* const codec = find_audio_decoder(file.stream().codecpar->codec_id);
   CodecContext context(avcodec_alloc_context3(codec));
   if (!context) throw std::bad_alloc();
   int status = avcodec_parameters_to_context(context.get(), file.stream().codecpar);
   context->pkt_timebase = file.stream().time_base;
   context->thread_count = 1;
-  context->err_recognition = AV_EF_CRCCHECK;
+  context->err_recognition = AV_EF_CRCCHECK | (strict && file.is_lossless() ? AV_EF_EXPLODE : 0);
   if (status >= 0) status = avcodec_open2(context.get(), codec, nullptr);
   if (status < 0)
     return media_failure(status,

@@ -11,8 +11,9 @@ namespace kadenza::services::media {
 /// Decodes packets of a file and counts what fails. One owner.
 class Decoder {
  public:
-  /// kDamagedMedia when the stream's parameters are broken.
-  static core::Result<Decoder> open(const AudioFile& file);
+  /// kDamagedMedia when the stream's parameters are broken. With `strict`, a lossless frame with a wrong
+  /// checksum fails; otherwise it plays as it is.
+  static core::Result<Decoder> open(const AudioFile& file, bool strict = false);
 
   using OnFrame = std::function<void(const AVFrame&)>;
   /// A packet that does not decode is counted, not an error. A null packet drains the decoder.

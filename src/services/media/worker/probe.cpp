@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <memory>
 #include <new>
@@ -10,6 +11,7 @@
 #include <taglib/mpcfile.h>
 
 extern "C" {
+#include <libavutil/crc.h>
 #include <libavutil/murmur3.h>
 }
 
@@ -71,32 +73,50 @@ class Tail {
 /// Identifies the audio whatever its tags. It only has to tell honest files apart, so it is chosen for speed.
 class Fingerprint {
  public:
-  explicit Fingerprint(const AudioFile& file) : hash_(av_murmur3_alloc(), av_free) {
+  explicit Fingerprint(const AudioFile& file)
+      : hash_(av_murmur3_alloc(), av_free), is_flac_(file.stream().codecpar->codec_id == AV_CODEC_ID_FLAC) {
     if (!hash_) throw std::bad_alloc();
     av_murmur3_init(hash_.get());
     // FLAC states the MD5 of its samples, which stays when a track is split or compressed again.
     std::ranges::copy(stated_md5(*file.stream().codecpar), stated_.bytes.begin());
+    if (is_flac_) av_crc_init(crc_table_.data(), 0, 16, kFlacFramePolynomial, sizeof crc_table_);
   }
 
   void add(const AVPacket& packet) {
-    if (stated_ != core::Digest{}) return;
     // FFmpeg passes on an appended ID3v1 or APE tag behind the last frame of MPEG audio.
     std::string_view bytes(reinterpret_cast<const char*>(packet.data), static_cast<std::size_t>(packet.size));
     if (bytes.starts_with("TAG") || bytes.starts_with("APETAGEX")) return;
     av_murmur3_update(hash_.get(), packet.data, bytes.size());
+    packets_.bytes += bytes.size();
+    // A frame ends with its checksum, so that of the whole frame is zero.
+    if (is_flac_ && av_crc(crc_table_.data(), 0, packet.data, bytes.size()) != 0)
+      packets_.has_bad_checksum = true;
   }
 
-  core::Digest finish() {
-    if (stated_ != core::Digest{}) return stated_;
+  /// Sets the hashes of a probe that has its properties.
+  void finish(Probe& probe) {
     core::Digest digest;
     // The catalogue indexes the leading bytes. The last one tells this hash from an MD5.
     av_murmur3_final(hash_.get(), digest.bytes.data());
     digest.bytes.back() = 1;
-    return digest;
+    probe.stream = stated_ != core::Digest{} ? stated_ : digest;
+    // The same packets sound different under a damaged header.
+    const auto& format = probe.properties;
+    const auto text = fmt::format("{} {} {} {}", digest.text(), format.sample_rate, format.channels,
+                                  format.bits_per_sample);
+    av_murmur3_init(hash_.get());
+    av_murmur3_update(hash_.get(), reinterpret_cast<const std::uint8_t*>(text.data()), text.size());
+    av_murmur3_final(hash_.get(), packets_.hash.bytes.data());
+    probe.packets = packets_;
   }
 
  private:
+  static constexpr std::uint32_t kFlacFramePolynomial = 0x8005;
+
   std::unique_ptr<AVMurMur3, void (*)(void*)> hash_;
+  const bool is_flac_;
+  std::array<AVCRC, 1024> crc_table_{};
+  PacketHash packets_;
   core::Digest stated_;
 };
 
@@ -169,7 +189,7 @@ core::Result<Probe> probe(FileSource& source) {
   probed.properties = file->properties(decoder.context());
   if (container == Container::kMusepack8) shorten_to_musepack_header(source, probed.properties);
   if (container == Container::kAsf) adjust_to_asf_header(source, decoder, probed.properties);
-  probed.stream = fingerprint.finish();
+  fingerprint.finish(probed);
   auto read = read_tags(source, container, file.get());
   probed.tags = std::move(read.tags);
   probed.legacy_text = read.legacy_text;
