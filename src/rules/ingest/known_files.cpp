@@ -107,11 +107,14 @@ std::string folder_fields(const KnownFile& file) {
   put_number(out, static_cast<std::uint64_t>(file.gap));
   put_id(out, file.applied);
   put_number(out, file.suspect ? static_cast<std::uint64_t>(file.suspect->kind) : 0);
-  if (!file.suspect) return out;
-  const FileStamp& stamp = file.suspect->stamp;
-  for (const auto number : {stamp.size, stamp.modified_ns, stamp.changed_ns}) put_number(out, number);
-  put_id(out, file.suspect->hash);
-  put_number(out, file.suspect->has_good_copy ? 1 : 0);
+  if (file.suspect) {
+    const FileStamp& stamp = file.suspect->stamp;
+    for (const auto number : {stamp.size, stamp.modified_ns, stamp.changed_ns}) put_number(out, number);
+    put_id(out, file.suspect->hash);
+    put_number(out, file.suspect->has_good_copy ? 1 : 0);
+  }
+  put_number(out, static_cast<std::uint64_t>(file.audio.state));
+  put_id(out, file.audio.packets);
   return out;
 }
 
@@ -122,14 +125,16 @@ void read_folder_fields(KnownFileReader in, KnownFile& file) {
   file.changes = static_cast<std::uint32_t>(in.number());
   file.gap = static_cast<KnownFile::Gap>(in.number());
   file.applied = in.digest();
-  const auto kind = in.number();
-  if (kind == 0) return;
-  Damage damage{static_cast<Damage::Kind>(kind)};
-  for (auto* number : {&damage.stamp.size, &damage.stamp.modified_ns, &damage.stamp.changed_ns})
-    *number = in.number();
-  damage.hash = in.digest();
-  damage.has_good_copy = in.number() != 0;
-  file.suspect = damage;
+  if (const auto kind = in.number(); kind != 0) {
+    Damage damage{static_cast<Damage::Kind>(kind)};
+    for (auto* number : {&damage.stamp.size, &damage.stamp.modified_ns, &damage.stamp.changed_ns})
+      *number = in.number();
+    damage.hash = in.digest();
+    damage.has_good_copy = in.number() != 0;
+    file.suspect = damage;
+  }
+  file.audio.state = static_cast<AudioCheck::State>(in.number());
+  file.audio.packets = in.digest();
 }
 
 }  // namespace

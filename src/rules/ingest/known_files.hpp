@@ -41,6 +41,17 @@ struct Damage {
   friend bool operator==(const Damage&, const Damage&) = default;
 };
 
+/// What reading a file of a library folder has shown about its audio.
+struct AudioCheck {
+  /// Values are stored; never renumber.
+  enum class State : std::uint8_t { kNotRead = 0, kRead = 1, kDecoded = 2, kCorrupt = 3 };
+
+  State state = State::kNotRead;
+  core::Digest packets = {};  ///< their hash; zero if the file could not be parsed
+
+  friend bool operator==(const AudioCheck&, const AudioCheck&) = default;
+};
+
 struct KnownFile {
   /// Why the file on disk is not backed up. Values are stored; never renumber.
   enum class Gap : std::uint8_t { kNone = 0, kTooLarge = 1, kUnreadable = 2 };
@@ -59,6 +70,7 @@ struct KnownFile {
   Gap gap = Gap::kNone;       ///< the entry describes an earlier version, if it has a hash or songs
   core::Digest applied = {};  ///< the version that its song has, if it changed while the song was removed
   std::optional<Damage> suspect = {};
+  AudioCheck audio = {};
 
   /// An empty file needs no hold: its entry is its backup.
   bool is_empty() const { return stamp.size == 0 && gap == Gap::kNone; }
