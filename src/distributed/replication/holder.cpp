@@ -396,6 +396,12 @@ core::Task<Result<v1::ReadReply>> Holder::serve_read(v1::ReadRequest request) {
   }
   if (!record) co_return std::unexpected(record.error());
   KADENZA_CO_TRY(range, inside(range, (*record)->song.size));
+  if (request.verify_chunks() > 0) {
+    const bool stored = co_await services::library::is_in_store(parts_.store, (*record)->song.audio);
+    if (!stored) co_return not_held();
+    const std::uint64_t count = std::min(request.verify_chunks(), kVerifiedChunksMax);
+    KADENZA_CO_TRY_VOID(co_await parts_.store.verify(id, range.offset / core::kChunkBytes, count));
+  }
   // No conditional expression: GCC 12 destroys what is awaited in one before it is used.
   Result<std::vector<std::uint8_t>> bytes;
   if (cached) {

@@ -58,6 +58,7 @@ using ClaimOutcome = std::variant<core::WallTime, core::Digest, core::Song>;
 class Holder {
  public:
   static constexpr std::size_t kStoresAtOnce = 64;
+  static constexpr std::uint32_t kVerifiedChunksMax = 256;  ///< in one read
   static constexpr std::size_t kSourcesMax = 8;
   /// A new song dated further ahead of this node's clock is refused: it would lose against everything.
   static constexpr auto kClockErrorMax = std::chrono::seconds(60);

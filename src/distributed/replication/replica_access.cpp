@@ -10,7 +10,9 @@
 #include "distributed/catalogue/row_messages.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/placement/partition.hpp"
+#include "distributed/replication/methods.hpp"
 #include "distributed/replication/replicator.hpp"
+#include "services/library/whole_copy.hpp"
 
 namespace kadenza::distributed::replication {
 namespace {
@@ -34,6 +36,25 @@ Task<Result<T>> from_any(placement::Order order, std::function<Task<Result<T>>(p
     if (answer.error().code != Errc::kNotFound) error = {Errc::kUnavailable, answer.error().detail};
   }
   co_return std::unexpected(std::move(error));
+}
+
+/// An older node verifies only the first chunk of each step. It has verified all of them on arrival.
+Task<bool> verifies_its_copy(peers::Peers& peers, kademlia::Contact node, const core::Song& row,
+                             const core::Clock& clock, core::Deadline deadline) {
+  v1::ReadRequest request;
+  request.set_song(messages::bytes_of(row.id));
+  request.set_audio(messages::bytes_of(row.audio));
+  request.set_length(1);
+  request.set_background(true);
+  request.set_verify_chunks(Holder::kVerifiedChunksMax);
+  for (std::uint64_t offset = 0; offset < row.size;
+       offset += Holder::kVerifiedChunksMax * core::kChunkBytes) {
+    request.set_offset(offset);
+    const auto by = std::min<core::Deadline>(deadline, clock.now() + kReplicaReadTimeout);
+    const auto reply = co_await peers::call(peers, node, request, by);
+    if (!reply) co_return false;
+  }
+  co_return true;
 }
 
 }  // namespace
@@ -151,12 +172,21 @@ Task<bool> Replicator::confirm(core::Song row, core::Deadline deadline) {
 }
 
 Task<bool> Replicator::is_backed_up(core::Song row, core::Deadline deadline) {
-  if (parts_.enrolled() <= 1 && row.source == self()) co_return true;
+  // A node that stores no replicas is not among the enrolled ones.
+  const bool is_alone = parts_.enrolled() <= (parts_.directory.self().capacity_class != 0 ? 1U : 0U);
+  if (is_alone && row.source == self())
+    co_return co_await services::library::has_whole_copy(parts_.songs, std::move(row), parts_.clock,
+                                                         deadline);
   const auto order = co_await order_of(row.id, deadline);
   for (const auto& candidate : order) {
     if (candidate.silent || candidate.contact.id == row.source) continue;
     const bool there = co_await has(candidate, row, deadline);
-    if (there) co_return true;
+    if (!there) continue;
+    auto verifying = candidate.self
+                         ? services::library::is_in_store(parts_.songs, row.audio)
+                         : verifies_its_copy(parts_.peers, candidate.contact, row, parts_.clock, deadline);
+    const bool verified = co_await std::move(verifying);
+    if (verified) co_return true;
   }
   co_return false;
 }

@@ -13,4 +13,7 @@ namespace kadenza::services::library {
 core::Task<bool> has_whole_copy(SongStore& songs, core::Song song, const core::Clock& clock,
                                 core::Deadline deadline);
 
+/// False if a record of this file can only be read from a library folder, or if that cannot be told.
+core::Task<bool> is_in_store(SongStore& songs, core::Digest file);
+
 }  // namespace kadenza::services::library
