@@ -648,7 +648,7 @@ paths:
   /api/v1/trash/empty:
     post:
       summary: Delete these files from every node now (admins)
-      description: Fails while expiry is paused. Skips ids that are `foreign` or not in the trash.
+      description: Fails while expiry is paused. Skips ids that are `foreign` or not in the trash, and overwritten files that may be the last backup of a recording.
       requestBody:
         required: true
         content:
@@ -656,7 +656,9 @@ paths:
             schema:
               type: object
               required: [ids]
-              properties: { ids: { type: array, minItems: 1, maxItems: 500, items: { $ref: "#/components/schemas/Id" } } }
+              properties:
+                ids: { type: array, minItems: 1, maxItems: 500, items: { $ref: "#/components/schemas/Id" } }
+                force: { type: boolean, default: false, description: Also delete last backups. Send it only for files that a person has named. }
       responses:
         "200": { description: What was deleted and skipped., content: { application/json: { schema: { $ref: "#/components/schemas/TrashEmptied" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1676,6 +1678,19 @@ components:
       type: object
       required: [files, bytes]
       properties: { files: { type: integer }, bytes: { type: integer } }
+    NamedFiles:
+      type: object
+      required: [count, files]
+      properties:
+        count: { type: integer }
+        bytes: { type: integer, description: "For changed files, the space that accepting them would free." }
+        files:
+          type: array
+          maxItems: 20
+          items:
+            type: object
+            required: [path, reason]
+            properties: { path: { type: string }, reason: { $ref: "#/components/schemas/Message" } }
     Folder:
       type: object
       required: [id, path, owner, source, state, watching, warnings, requested, completed, scan, coverage, backup, duplicate_bytes]
@@ -1698,19 +1713,16 @@ components:
                 required: [kind]
                 properties:
                   kind: { enum: [offline, waiting, no_other_node, nodes_offline, no_space, stalled, unreadable, damaged, unknown] }
-        suspect:
-          type: object
-          description: Files that seem damaged.
-          required: [count, files]
-          properties:
-            count: { type: integer }
-            files:
-              type: array
-              maxItems: 20
-              items:
-                type: object
-                required: [path, reason]
-                properties: { path: { type: string }, reason: { $ref: "#/components/schemas/Message" } }
+        notices:
+          type: array
+          description: What the owner should know, although nothing has failed.
+          items:
+            allOf:
+              - { $ref: "#/components/schemas/Message" }
+              - { type: object, required: [kind], properties: { kind: { enum: [changed, corrupt, disc_images] } } }
+        suspect: { $ref: "#/components/schemas/NamedFiles", description: Files that seem damaged. }
+        changed: { $ref: "#/components/schemas/NamedFiles", description: Files whose new audio has not been accepted. }
+        corrupt: { $ref: "#/components/schemas/NamedFiles", description: Files that were damaged before their first scan. }
         all_files: { type: boolean, description: Every file is backed up. }
         companions: { type: boolean, description: "False if only songs are backed up, as in a folder that was added before 0.6.0." }
         watching: { type: boolean, description: False if only periodic scans find changes. }

@@ -173,7 +173,8 @@ Task<Result<void>> LibraryFolders::scan_file(LibraryHost& host, MemberProcess& p
                                          versions_.at(opened->audio()).size()};
   if (before) KADENZA_CO_TRY_VOID(co_await opened->replace(song.id, before->audio, true, deadline));
   if (before && before->audio != song.audio) {
-    core::Release overwritten{.cause = core::Release::Cause::kOverwritten, .path = path};
+    core::Release overwritten{
+        .cause = core::Release::Cause::kOverwritten, .path = path, .proof = core::Release::Proof::kSameAudio};
     overwritten.successor = folder_hold_id(host, song);
     KADENZA_CO_TRY_VOID(co_await release(host, process, std::move(overwritten)));
   }
@@ -186,7 +187,8 @@ Task<Result<void>> LibraryFolders::prune(LibraryHost& host) {
   const Scanned known = scanned_[host.id];
   for (const auto& [path, entry] : known) {
     if (!entry.deleted) continue;
-    core::Release pruned{.cause = core::Release::Cause::kPruned, .path = path};
+    core::Release pruned{
+        .cause = core::Release::Cause::kPruned, .path = path, .proof = core::Release::Proof::kAccepted};
     KADENZA_CO_TRY_VOID(co_await release(host, process, std::move(pruned)));
     scanned_[host.id].erase(path);
     world_.happened("files pruned");

@@ -27,6 +27,9 @@ class MemoryReferences::File final : public services::library::IncomingFile {
         song_(references.store_.receive_referenced(bytes)) {}
 
   core::Digest audio() const override { return audio_; }
+  Task<Result<services::media::PacketHash>> hash_packets(core::Deadline) override {
+    co_return services::media::PacketHash();
+  }
   Task<Result<void>> verify_audio(core::Deadline) override { co_return Result<void>(); }
   std::vector<core::Digest> chunks() const override { return chunks_; }
   Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline deadline) override {

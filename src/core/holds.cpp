@@ -63,6 +63,9 @@ std::optional<Release> parse_release(const Song& hold, const std::string& value)
   release.date = WallTime(std::chrono::milliseconds(date));
   release.folder_node = NodeId::parse(node);
   release.successor = SongId::parse(successor);
+  unsigned proof = 0;
+  if (words >> proof && proof <= static_cast<unsigned>(Release::Proof::kNoAudio))
+    release.proof = static_cast<Release::Proof>(proof);
   return release;
 }
 
@@ -130,10 +133,11 @@ SongRecord as_replaced_audio(SongRecord record) {
 }
 
 std::string release_value(const Song& hold, const Release& release) {
-  return fmt::format("{} {} {} {} {} {} {}", hold.stamp, hold.generation, release.cause_name(),
+  return fmt::format("{} {} {} {} {} {} {} {}", hold.stamp, hold.generation, release.cause_name(),
                      release.date.time_since_epoch().count(), release.modified_ns,
                      release.folder_node ? release.folder_node->text() : "-",
-                     release.successor ? release.successor->text() : "-") +
+                     release.successor ? release.successor->text() : "-",
+                     static_cast<unsigned>(release.proof)) +
          '\0' + release.by + '\0' + release.host + '\0' + release.path;
 }
 

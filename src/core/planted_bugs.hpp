@@ -47,7 +47,11 @@ enum class PlantedBug : std::uint8_t {
   kReleasesConfused,     ///< equal tracks of two releases count as one song
   kHeadNotStamped,       ///< a change of stars does not invalidate other nodes' caches
   // Search
-  kCursorSkipsHits  ///< the next page begins after the last hit received, not the last one shown
+  kCursorSkipsHits,  ///< the next page begins after the last hit received, not the last one shown
+  // Holds and expiry, which the retention model checks on real nodes
+  kChangeTakenForRetag,  ///< an overwritten recording is released without proof
+  kSuccessorUnverified,  ///< an overwritten file expires although no later version is backed up
+  kSharedHoldReleased    ///< a hold is released although another path needs it
 };
 
 #ifdef KADENZA_PLANTED_BUGS

@@ -30,6 +30,14 @@ struct Release {
                                                                "overwritten", "pruned",   "forgotten",
                                                                "unlisted",    "refiled"};
 
+  /// Why deleting a folder's file loses no recording. Values are stored; never renumber.
+  enum class Proof : std::uint8_t {
+    kNone = 0,       ///< as in every release by 0.6.0
+    kSameAudio = 1,  ///< the successor has its audio
+    kAccepted = 2,   ///< its owner gave it up by a command
+    kNoAudio = 3,    ///< it is a companion, or the damaged version of a suspect file
+  };
+
   Cause cause = Cause::kRemoved;
   WallTime date{};      ///< zero if unknown
   std::string by = {};  ///< as Song::owner; empty if unknown
@@ -41,6 +49,7 @@ struct Release {
   std::optional<SongId> successor = {};
   std::uint64_t modified_ns = 0;
   std::string path = {};  ///< relative to the folder; any bytes
+  Proof proof = Proof::kNone;
 
   std::string_view cause_name() const { return kCauseNames.at(static_cast<std::size_t>(cause)); }
 

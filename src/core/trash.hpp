@@ -58,8 +58,10 @@ class Trash {
   /// returns with this audio. Returns the song. kNotFound; kUnavailable if no replica confirms its copy;
   /// kConflict for a folder's file, which only a command on a member's host can write.
   virtual Task<Result<Song>> restore(SongId entry, Principal by, Deadline deadline) = 0;
-  /// Expires up to kPageLimitMax entries now. Fails as check_expiry() does.
-  virtual Task<Result<Emptied>> empty(std::vector<SongId> entries, Principal by, Deadline deadline) = 0;
+  /// Expires up to kPageLimitMax entries now. Without `force`, it skips an overwritten file that may be the
+  /// last backup of its recording. Fails as check_expiry() does.
+  virtual Task<Result<Emptied>> empty(std::vector<SongId> entries, Principal by, Deadline deadline,
+                                      bool force = false) = 0;
 
   /// kNotFound unless the song is listed.
   virtual Task<Result<std::vector<Alternate>>> alternates(SongId song, Deadline deadline) = 0;

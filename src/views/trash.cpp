@@ -94,7 +94,9 @@ TrashResponse post_trash_restore(core::Trash& trash, Request& request, core::Dea
 TrashResponse post_trash_empty(core::Trash& trash, Request& request, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto body, co_await read_json(request.body, kTrashIdsBytesMax));
   KADENZA_CO_TRY(auto ids, trash_ids_in(body));
-  KADENZA_CO_TRY(const auto emptied, co_await trash.empty(std::move(ids), *request.principal, deadline));
+  const bool force = core::json_flag(body, "force");
+  KADENZA_CO_TRY(const auto emptied,
+                 co_await trash.empty(std::move(ids), *request.principal, deadline, force));
   JsonWriter json;
   json.begin_object()
       .member("files", emptied.files)

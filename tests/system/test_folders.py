@@ -431,6 +431,7 @@ def test_a_friends_upload_outlives_the_prune_and_the_retag_of_the_same_bytes(new
     folder(ana, "prune", music, "--all")
     alternates = wait_until(lambda: ana.json(f"/songs/{song['id']}/alternates")["items"], "the upload is held", 120)
     assert [file["size"] for file in alternates] == [size]
+    wait_until(lambda: coverage(ana) == {"exact": 1}, "the retag is backed up", 120)
     emptied = json.loads(ana.cli("trash", "empty", "--yes", "--json").stdout)
     assert (emptied["files"], emptied["bytes"]) == (2, 0)
     assert ben.audio(wait_song(ana, "One 1")["id"]).content == content
@@ -509,7 +510,8 @@ def test_emptying_the_trash_makes_space_for_a_retag_at_a_full_friend(new_node, t
     song = wait_song(ben, "Renamed")
     wait_until(lambda: ben.json("/trash")["items"], "the earlier version is in the trash")
     assert coverage(ana) == {"pending": 1}
-    wait_until(lambda: ana.cli("trash", "empty", "--yes").returncode == 0, "the trash is emptied")
+    (last_backup,) = ana.cli_json("trash", "empty", "--yes")["skipped"]
+    wait_until(lambda: ana.cli("trash", "empty", last_backup["id"], "--yes").returncode == 0, "the trash is emptied")
     wait_until(lambda: coverage(ana) == {"exact": 1}, "the new version is backed up", 180)
     assert ben.json(f"/songs/{song['id']}/alternates")["items"] == []
 

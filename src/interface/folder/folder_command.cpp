@@ -2,6 +2,7 @@
 #include "interface/folder/folder_command.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -299,6 +300,22 @@ core::Result<void> rescan_suspects(const CommandLine& line, const FolderPlace& p
   return {};
 }
 
+/// Undoing a change is a change itself, so the node keeps the replaced files until it is told otherwise.
+core::Result<void> release_undone(const CommandLine& line, const FolderPlace& place,
+                                  const boost::json::value& report) {
+  constexpr std::size_t kHashesPerRequest = 2000;
+  const auto& files = list_of(report, "files");
+  for (std::size_t next = 0; next < files.size();) {
+    auto params = place.params();
+    auto& only = params["only"].emplace_array();
+    for (; next < files.size() && only.size() < kHashesPerRequest; ++next) {
+      if (const auto hash = text_of(files[next], "undone"); !hash.empty()) only.emplace_back(hash);
+    }
+    if (!only.empty()) KADENZA_TRY_VOID(ask_node(line.data_folder(), "folder.accept", std::move(params)));
+  }
+  return {};
+}
+
 core::Result<boost::json::value> repair_place(const CommandLine& line, const FolderOptions& options,
                                               Console& console) {
   KADENZA_TRY(const auto place, find_place(line, options.folder));
@@ -309,8 +326,10 @@ core::Result<boost::json::value> repair_place(const CommandLine& line, const Fol
   restore.to = place.root;
   restore.json = line.client.json;
   auto report = repair_files(restore, place.path, console);
-  if (report && !restore.dry_run)
-    (void)rescan_suspects(line, place, console);  // only brings the status up to date
+  if (!report || restore.dry_run) return report;
+  // These only bring the status up to date.
+  (void)rescan_suspects(line, place, console);
+  (void)release_undone(line, place, *report);
   return report;
 }
 
@@ -326,6 +345,11 @@ ExitCode run_folder_repair(const CommandLine& line, const FolderOptions& options
     console.out << (options.restore.dry_run ? trf("{} to repair, {} not repairable", done, left)
                                             : trf("{} repaired, {} not repaired", done, left))
                 << '\n';
+    if (const auto changed = core::json_number(report, "changed"); changed > 0)
+      console.out << trf("Files with changed audio that were left alone: {}. To undo a change, name the "
+                         "file, or add --changed for all.",
+                         changed)
+                  << '\n';
   });
   return answer && core::json_number(*answer, "failed") > 0 ? ExitCode::kFailed : shown;
 }
@@ -494,6 +518,11 @@ void add_folder_command(CommandLine& line) {
                     tr("Leave out files that were deleted from the folder"));
   restore->add_flag("--other-rips", options->restore.other_rips,
                     tr("Write another rip of the song if the original file is not stored"));
+  restore
+      ->add_flag("--originals", options->restore.originals,
+                 tr("Write only the earlier versions of files whose audio has changed"))
+      ->needs("--to")
+      ->excludes("--at");
   dry_run(restore);
 
   auto* prune =
@@ -509,8 +538,12 @@ void add_folder_command(CommandLine& line) {
   auto* repair = command("repair", tr("Replace damaged files with their good versions from the backup"),
                          run_folder_repair);
   place(repair);
+  repair->add_flag("--changed", options->restore.originals,
+                   tr("Also undo the last change of each file whose audio has changed"));
   dry_run(repair);
-  place(command("accept", tr("Keep a change that was taken for damage"), run_folder_accept))->required();
+  place(command("accept", tr("Keep changed or damaged files, and move their earlier audio to the trash"),
+                run_folder_accept))
+      ->required();
   auto* erase = command("erase", tr("Delete a file's backup from every node now, and exclude the file"),
                         run_folder_erase);
   place(erase)->required();

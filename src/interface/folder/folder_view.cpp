@@ -123,6 +123,9 @@ void print_scan_result(Console& console, const boost::json::value& folder) {
   print_warnings(folder, console.err);
   if (count("suspect") > 0)
     console.out << trf("Files that seem damaged: {}. See “kadenza folder status”.", count("suspect")) << '\n';
+  if (count("changed") > 0)
+    console.out << trf("Files whose audio has changed: {}. See “kadenza folder status”.", count("changed"))
+                << '\n';
   if (count("unsettled") > 0)
     console.out << trf("Still being written, and read when finished: {}", count("unsettled")) << '\n';
   if (count("released_bytes") > 0)
@@ -145,6 +148,8 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
       suspect != nullptr && list_of(folder, "files").empty()) {
     for (const auto& file : list_of(*suspect, "files")) print_folder_file(console, file);
   }
+  for (const auto& notice : list_of(folder, "notices"))
+    console.out << "  " << printable(translated(core::message_in(notice))) << '\n';
   for (const auto& warning : list_of(folder, "warnings"))
     console.out << "  " << printable(translated(core::message_in(warning))) << '\n';
   Table table({false, false, false});
@@ -180,7 +185,8 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
 void print_backup_scope(Console& console, const boost::json::value& folder) {
   console.out << (core::json_flag(folder, "all_files")
                       ? tr("Every file in this folder will be copied to the other nodes, unencrypted.")
-                      : tr("Its audio files and playlists, and the pictures, texts, logs and PDFs beside "
+                      : tr("Its audio files, music disc images and playlists, and the pictures, texts, logs "
+                           "and PDFs beside "
                            "them, will be "
                            "copied to the other nodes, unencrypted."))
               << '\n'
@@ -192,7 +198,7 @@ void print_folder_file(Console& console, const boost::json::value& file) {
   console.out << "  "
               << (core::json_flag(file, "suspect") ? tr("Damaged")
                                                    : coverage_label(text_of(file, "coverage")))
-              << ": " << text_of(file, "path");
+              << (core::json_flag(file, "changed") ? tr(", changed") : "") << ": " << text_of(file, "path");
   if (const auto reason = translated_member(file, "reason"); !reason.empty())
     console.out << " (" << reason << ')';
   console.out << '\n';

@@ -63,11 +63,13 @@ class FileRestore {
   /// Returns the report.
   core::Result<boost::json::object> restore_folder(const std::string& id) {
     boost::json::object params{{"folder", id}};
+    if (options_.originals) params["originals"] = true;
     if (options_.at) params["at"] = options_.at->time_since_epoch().count();
     KADENZA_TRY_VOID(
         for_each_file(std::move(params), [this](const boost::json::value& entry) { restore(entry); }));
     auto summary = report();
-    summary["left_out"] = left_out_;
+    summary["left_out"] = options_.originals ? 0 : left_out_;
+    summary["originals_left"] = options_.originals ? 0 : originals_;
     summary["skipped"] = skipped_.load();
     summary["unlisted"] = unlisted_.load();
     summary["complete"] = complete_;
@@ -79,18 +81,22 @@ class FileRestore {
     const auto repair = [&](const boost::json::value& entry) {
       const RestoreItem item{restored_file(entry), text_of(entry, "song")};
       if (!path.empty() && !(item.file.path + '/').starts_with(path + '/')) return;
+      const auto undoes = text_of(entry, "undoes");
+      if (!undoes.empty() && !options_.originals && item.file.path != path) {
+        ++skipped_;
+        return;
+      }
       const auto kept = repair_file(item, entry.as_object().if_contains("unavailable"));
       if (!kept) return note_problem(item, kept.error());
       const std::scoped_lock lock(mutex_);
       files.push_back({{"path", valid_utf8(item.file.path)}, {"kept_as", valid_utf8(*kept)}});
+      if (!undoes.empty()) files.back().as_object()["undone"] = undoes;
     };
-    const boost::json::object params{{"folder", options_.folder}, {"suspect", true}};
+    const boost::json::object params{{"folder", options_.folder}, {"suspect", true}, {"originals", true}};
     KADENZA_TRY_VOID(for_each_file(params, repair));
-    return boost::json::value{{"repaired", files.size()},
-                              {"failed", problems_.size()},
-                              {"files", files},
-                              {"problems", problems_},
-                              {"dry_run", options_.dry_run}};
+    return boost::json::value{{"repaired", files.size()}, {"failed", problems_.size()},
+                              {"files", files},           {"changed", skipped_.load()},
+                              {"problems", problems_},    {"dry_run", options_.dry_run}};
   }
 
   /// Returns the files that the target has afterwards.
@@ -126,11 +132,13 @@ class FileRestore {
       KADENZA_TRY(const auto page, ask_node(options_.data, "folder.backup", params));
       // An older node would ignore these parameters, and list the current files.
       const bool is_older = !page.as_object().contains("complete");
-      if (is_older && (params.contains("at") || params.contains("suspect")))
+      if ((is_older && (params.contains("at") || params.contains("suspect"))) ||
+          (options_.originals && !page.as_object().contains("originals")))
         return core::fail(core::Errc::kUnavailable,
                           tr("The running node is too old for this. Restart it with this version."));
       complete_ = complete_ && (is_older || core::json_flag(page, "complete"));
       left_out_ = core::json_number(page, "left_out");
+      originals_ = core::json_number(page, "originals");
       progress_->set_total(core::json_number(page, "bytes"));
       const auto& files = list_of(page, "files");
       if (files.empty() && options_.at && complete_ && !params.contains("cursor"))
@@ -264,7 +272,7 @@ class FileRestore {
   Console& console_;
   std::atomic<bool> stopped_ = false;
   std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0;
-  std::uint64_t left_out_ = 0;
+  std::uint64_t left_out_ = 0, originals_ = 0;
   bool complete_ = true;
   std::mutex mutex_;  // guards all below
   std::optional<Progress> progress_;
@@ -301,6 +309,11 @@ void print_omissions(const boost::json::value& report, Console& console) {
         << trf("Other files that were never backed up, because the folder was added without --all-files: {}.",
                count)
         << '\n';
+  if (const auto count = core::json_number(report, "originals_left"); count > 0)
+    console.out << trf("Earlier versions of files whose audio has changed: {}. To write them, run this with "
+                       "--originals --to FOLDER.",
+                       count)
+                << '\n';
   if (const auto count = core::json_number(report, "unlisted"); count > 0) {
     console.out << trf("Files whose names were not backed up: {}. They go to “Kadenza recovered”, and may be "
                        "newer versions of restored files.",
@@ -400,10 +413,11 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
       console.out
           << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.")
           << '\n';
-    if (!options.dry_run && !core::json_flag(*folder, "local")) {
+    const bool wrote_folder = !options.dry_run && !options.originals;
+    if (wrote_folder && !core::json_flag(*folder, "local")) {
       console.out << trf("To read it in place on this node, run: {}", add_command_for(options, report))
                   << '\n';
-    } else if (!options.dry_run && !options.at &&
+    } else if (wrote_folder && !options.at &&
                (to / "").lexically_normal() != std::filesystem::path(text_of(*folder, "path")) / "") {
       console.out << trf("To read it instead of {}, run: {}", text_of(*folder, "path"),
                          folder_command_for(options, "remove " + text_of(report, "id")) + " && " +

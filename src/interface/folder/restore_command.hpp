@@ -23,6 +23,8 @@ struct RestoreOptions {
   std::string to;      ///< empty: the folder's own path
   std::optional<core::WallTime> at;
   bool skip_deleted = false, other_rips = false, dry_run = false, json = false;
+  bool originals = false;  ///< restore: only the earlier audio of changed files; repair: also undo the
+                           ///< changes in a directory
 };
 
 struct RestoreItem {
@@ -42,8 +44,8 @@ void print_restore_report(const boost::json::value& report, Console& console);
 /// Writes a folder's files back. The node only serves the list and the bytes, so it needs no write access.
 ExitCode run_folder_restore(const RestoreOptions& options, Console& console);
 
-/// Writes the good versions of the suspect files at or below the relative `path` into `options.to`, and
-/// returns a report. Fails as restore_items() does.
+/// Writes the good versions of the suspect files at or below the relative `path` into `options.to`, undoes
+/// the last change of a file that `path` names, and returns a report. Fails as restore_items() does.
 core::Result<boost::json::value> repair_files(const RestoreOptions& options, const std::string& path,
                                               Console& console);
 

@@ -35,6 +35,8 @@ using TrashStep = core::Task<core::Result<void>>;
 
 /// The node asks the replicas about each file in turn, and must answer within the client's timeout.
 constexpr std::size_t kEmptyBatch = 100;
+/// For an overwritten file, a replica also reads the whole newer version.
+constexpr std::uint64_t kEmptyBatchBytes = 200U << 20U;
 
 struct TrashOptions {
   std::vector<std::string> ids;
@@ -195,13 +197,17 @@ std::optional<core::Message> reason_to_keep(const boost::json::value& entry, boo
                        "Its song was removed without knowledge of this file. To delete it, give its id.");
 }
 
-TrashStep expire_entries(middleware::Client& client, const boost::json::array& entries,
+TrashStep expire_entries(middleware::Client& client, const boost::json::array& entries, bool named,
                          TrashEmptied& emptied) {
   for (std::size_t next = 0; next < entries.size();) {
     boost::json::object body;
+    if (named) body["force"] = true;
     auto& ids = body["ids"].emplace_array();
-    while (next < entries.size() && ids.size() < kEmptyBatch)
-      ids.emplace_back(text_of(entries[next++], "id"));
+    for (std::uint64_t bytes = 0;
+         next < entries.size() && ids.size() < kEmptyBatch && bytes < kEmptyBatchBytes; ++next) {
+      ids.emplace_back(text_of(entries[next], "id"));
+      bytes += core::json_number(entries[next], "size");
+    }
     std::string target = "/api/v1/trash/empty";
     KADENZA_CO_TRY(const auto answer, co_await client.call_json(boost::beast::http::verb::post,
                                                                 std::move(target), std::move(body)));
@@ -228,7 +234,7 @@ core::Result<void> confirm_and_expire(const TrashRun& run, const boost::json::ar
     print_trash_entries(run.console, entries, id_length);
   }
   return run_writing_client(run.line.client, run.console, [&](middleware::Client& client) {
-    return expire_entries(client, entries, emptied);
+    return expire_entries(client, entries, !run.options.ids.empty(), emptied);
   });
 }
 
@@ -323,6 +329,9 @@ void add_trash_command(CommandLine& line) {
   line.add_client_options(*restore);
 
   auto* empty = command("empty", tr("Delete files from every node now; asks first"), run_trash_empty);
+  empty->footer(
+      tr("Without ids, it skips a file that may be the last backup of its recording.\nA file that you name "
+         "is deleted without that check."));
   empty->add_option("ID", options->ids, tr("Ids from kadenza trash list (default: all)"));
   empty->add_flag("--yes", options->confirmed, tr("Do not ask"));
   line.add_client_options(*empty);

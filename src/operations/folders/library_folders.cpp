@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string_view>
 
@@ -73,8 +74,23 @@ boost::json::object covered_file_json(const folders::FolderCoverage::File& file)
       {"coverage", folders::kCoverageNames[static_cast<std::size_t>(file.state.coverage)]}};
   if (file.song) json["song"] = file.song->text();
   if (file.suspect) json["suspect"] = true;
+  if (file.changed) json["changed"] = true;
+  if (file.corrupt) json["corrupt"] = true;
   if (!file.state.reason.empty()) json["reason"] = core::with_message({}, file.state.reason);
   return json;
+}
+
+boost::json::object named_files_json(const folders::FolderCoverage::Named& named) {
+  boost::json::array files;
+  for (const auto& file : named.files) files.emplace_back(covered_file_json(file));
+  return {{"count", named.count}, {"files", std::move(files)}};
+}
+
+boost::json::array causes_json(const std::vector<folders::Verdict::Cause>& causes) {
+  boost::json::array list;
+  for (const auto& cause : causes)
+    list.emplace_back(core::with_message({{"kind", cause.kind}}, cause.detail));
+  return list;
 }
 
 void add_coverage(boost::json::object& folder, const folders::FolderCoverage& coverage,
@@ -97,12 +113,12 @@ void add_coverage(boost::json::object& folder, const folders::FolderCoverage& co
   const bool has_problem = folder.contains("problem");
   folder["duplicate_bytes"] = has_problem ? 0 : coverage.duplicate_bytes;
   folder["verdict"] = folders::Verdict::kStateNames[static_cast<std::size_t>(verdict.state)];
-  boost::json::array causes, suspects;
-  for (const auto& cause : verdict.causes)
-    causes.emplace_back(core::with_message({{"kind", cause.kind}}, cause.detail));
-  for (const auto& file : coverage.suspect.files) suspects.emplace_back(covered_file_json(file));
-  folder["causes"] = std::move(causes);
-  folder["suspect"] = boost::json::object{{"count", coverage.suspect.count}, {"files", std::move(suspects)}};
+  folder["causes"] = causes_json(verdict.causes);
+  folder["notices"] = causes_json(verdict.notices);
+  folder["suspect"] = named_files_json(coverage.suspect);
+  folder["changed"] = named_files_json(coverage.changed);
+  folder["changed"].as_object()["bytes"] = coverage.original_bytes;
+  folder["corrupt"] = named_files_json(coverage.corrupt);
 }
 
 void add_folder_findings(const std::string& path, const folders::Verdict& verdict,
@@ -112,6 +128,9 @@ void add_folder_findings(const std::string& path, const folders::Verdict& verdic
                    cause.kind == "damaged" ? Finding::Severity::kError : Finding::Severity::kWarning,
                    core::message("folder_finding", "Library folder {}: {}", path, cause.detail)});
   }
+  for (const auto& notice : verdict.notices)
+    all.push_back({"folder", Finding::Severity::kOk,
+                   core::message("folder_finding", "Library folder {}: {}", path, notice.detail)});
   if (!verdict.causes.empty()) return;
   all.push_back({"folder", Finding::Severity::kOk,
                  verdict.state == folders::Verdict::State::kBackedUp
@@ -127,6 +146,7 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
                            {"song", entry.stored.id.text()},
                            {"hash", entry.stored.audio.text()}};
   if (entry.unlisted) file["unlisted"] = true;
+  if (entry.undoes) file["undoes"] = entry.undoes->text();
   if (entry.outdated) file["outdated"] = core::with_message({}, *entry.outdated);
   if (entry.unavailable) file["unavailable"] = core::with_message({}, *entry.unavailable);
   if (const auto& rip = entry.other_rip) {
@@ -304,19 +324,14 @@ boost::json::object LibraryFolders::folder_json(const folders::Folder& folder, s
                            {"completed", now.completed}};
   json["exclude"] = boost::json::array(now.settings.exclude.begin(), now.settings.exclude.end());
   json["warnings"] = messages_json(now.warnings);
-  json["scan"] = boost::json::object{{"files", counts.files},
-                                     {"files_done", counts.files_done},
-                                     {"bytes", counts.bytes},
-                                     {"bytes_done", counts.bytes_done},
-                                     {"added", counts.added},
-                                     {"existing", counts.existing},
-                                     {"updated", counts.updated},
-                                     {"moved", counts.moved},
-                                     {"deleted", counts.deleted},
-                                     {"refused", counts.refused},
-                                     {"suspect", counts.suspect},
-                                     {"unsettled", counts.unsettled},
-                                     {"released_bytes", counts.released_bytes}};
+  json["scan"] =
+      boost::json::object{{"files", counts.files},         {"files_done", counts.files_done},
+                          {"bytes", counts.bytes},         {"bytes_done", counts.bytes_done},
+                          {"added", counts.added},         {"existing", counts.existing},
+                          {"updated", counts.updated},     {"moved", counts.moved},
+                          {"deleted", counts.deleted},     {"refused", counts.refused},
+                          {"suspect", counts.suspect},     {"changed", counts.changed},
+                          {"unsettled", counts.unsettled}, {"released_bytes", counts.released_bytes}};
   if (now.problem) json["problem"] = core::with_message({}, *now.problem);
   if (now.last_scan) json["last_scan_ms"] = now.last_scan->time_since_epoch().count();
   return json;
@@ -469,7 +484,10 @@ LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
 
 LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
   KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
-  KADENZA_CO_TRY(const auto accepted, co_await service_->accept(folder_param(params), path));
+  std::set<core::Digest> only;
+  for (const std::string& hash : core::json_texts(params, "only"))
+    only.insert(core::Digest::parse(hash).value_or(core::Digest()));
+  KADENZA_CO_TRY(const auto accepted, co_await service_->accept(folder_param(params), path, std::move(only)));
   boost::json::object answer;
   answer["accepted"] = accepted;
   co_return answer;
@@ -503,7 +521,7 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
   KADENZA_CO_TRY(const auto after, path_param(params, "cursor"));
   core::JsonInput input;
   const folders::BackupQuery query{input.time(core::JsonInput::member(params, "at"), "at"),
-                                   core::json_flag(params, "suspect")};
+                                   core::json_flag(params, "suspect"), core::json_flag(params, "originals")};
   KADENZA_CO_TRY_VOID(core::Result<void>(input.result()));
   if (after.empty() || !restoring_ || restoring_->id != found.listed.id || restoring_->query != query ||
       context.clock.now() > restoring_->valid_until) {
@@ -511,8 +529,10 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
     restoring_ = {found.listed.id, query, std::move(fresh), context.clock.now() + kRestoreListingLifetime};
   }
   const auto& listing = restoring_->listing;
-  boost::json::object answer{
-      {"complete", listing.complete}, {"bytes", listing.bytes}, {"left_out", listing.left_out}};
+  boost::json::object answer{{"complete", listing.complete},
+                             {"bytes", listing.bytes},
+                             {"left_out", listing.left_out},
+                             {"originals", listing.originals}};
   boost::json::array page;
   auto next = std::ranges::upper_bound(listing.files, after, {}, &folders::BackupFile::path);
   for (; next != listing.files.end() && page.size() < folders::kBackupPageFiles; ++next)

@@ -92,7 +92,7 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
         continue;
       KADENZA_TRY(auto cached, scan_->folder.cache.files_in(directory));
       for (SeenFile& file : cached) {
-        if (file.result != SeenFile::Result::kRetry) files.push_back({std::move(file), false});
+        if (!file.needs_retry()) files.push_back({std::move(file), false});
       }
     }
     return files;
@@ -143,10 +143,10 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
     const bool has_work = co_await group->read();
     if (!has_work) co_return Result<void>();
     const auto busy = storing_;
-    KADENZA_CO_TRY(auto albums, co_await group->plan());
+    auto albums = co_await group->plan();
     if (std::ranges::any_of(albums, [&busy](const core::AlbumId& album) { return busy.contains(album); })) {
       KADENZA_CO_TRY(const auto all_ended, co_await slots_.acquire(kGroupsTimeout, kGroupSlots));
-      KADENZA_CO_TRY(albums, co_await group->plan());
+      albums = co_await group->plan();
     }
     // A node keeps few CUE images at a time, and their tracks fill the uplink anyway.
     if (group->has_cue_image()) slots = kGroupSlots / 2;

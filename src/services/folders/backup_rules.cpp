@@ -59,6 +59,11 @@ bool is_song_path(std::string_view path) {
          !is_hidden_path(path);
 }
 
+bool is_parsed_as_audio(std::string_view path) {
+  const auto kind = rules::ingest::file_kind(rules::ingest::name_of(path));
+  return kind == rules::ingest::FileKind::kAudio || kind == rules::ingest::FileKind::kHidden;
+}
+
 bool has_audio_name(std::string_view path) {
   const auto kind = rules::ingest::file_kind(rules::ingest::name_of(path));
   return kind != rules::ingest::FileKind::kOther && kind != rules::ingest::FileKind::kMetadata;
@@ -71,7 +76,7 @@ std::string album_directory(std::string_view directory) {
 
 void MusicDirectories::note(std::string_view file) {
   const auto directory = rules::ingest::folder_of(file);
-  if (with_audio_.contains(directory) || !has_audio_name(file)) return;
+  if (with_audio_.contains(directory)) return;
   for (const std::string& one : {std::string(directory), album_directory(directory)}) {
     with_audio_.insert(one);
     above_.emplace(rules::ingest::folder_of(one));

@@ -24,6 +24,8 @@ bool is_ignore_file(std::string_view name);
 bool is_hidden_path(std::string_view path);
 /// Audio that may become a song.
 bool is_song_path(std::string_view path);
+/// Audio in a supported format, even if it is hidden.
+bool is_parsed_as_audio(std::string_view path);
 /// True for any audio file name, including hidden files and unsupported formats.
 bool has_audio_name(std::string_view path);
 /// The parent of a disc or artwork directory; otherwise `directory` itself.
@@ -34,7 +36,7 @@ std::string album_directory(std::string_view directory);
 /// subdirectories, because somebody will add their home directory by mistake.
 class MusicDirectories {
  public:
-  /// Ignores files that are not audio.
+  /// Takes the path of an audio file or a disc image.
   void note(std::string_view file);
   bool contains(std::string_view directory) const;
 

@@ -20,9 +20,11 @@
 #include "rules/ingest/text.hpp"
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/audio_proof.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/folder_backup.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/folders/scan_progress.hpp"
 
 namespace kadenza::services::folders {
@@ -30,6 +32,7 @@ namespace {
 
 using core::Result;
 using core::Task;
+using rules::ingest::AudioCheck;
 using rules::ingest::Damage;
 using rules::ingest::KnownFile;
 
@@ -38,11 +41,6 @@ Task<Result<library::ExaminedSong>> examine_audio(const Context& context, librar
   core::TagOverrides overrides;
   overrides.title = overrides.artist = "unknown";
   return opened.examine(std::move(overrides), context.clock.now() + kFileTimeout);
-}
-
-/// The stream hash of FLAC is the MD5 in its header, padded with zeros, which damaged frames do not change.
-bool is_only_stated(const core::Digest& stream) {
-  return stream.bytes.back() == 0;
 }
 
 /// A CUE image is at least as long as its tracks.
@@ -147,15 +145,32 @@ Task<std::optional<Damage::Kind>> compare_plain(const FolderState& folder, const
   co_return co_await core::run_on(folder.context.disk, std::move(check));
 }
 
-/// Compares the end of a file with that place of a longer one. False if either cannot be read.
-Task<bool> differs_from_backup(const FolderState& folder, const SeenFile& file, core::FileIdentity longer) {
-  const auto length = std::min<std::uint64_t>(file.stamp.size, 4096);
-  const std::array<core::ByteRange, 1> range{{{file.stamp.size - length, length}}};
-  auto read = [&] { return read_ranges(folder.absolute(file.path), range); };
-  const auto end = co_await core::run_on(folder.context.disk, std::move(read));
-  const auto hold = core::Hold{longer.song, folder.settings.id}.id(longer.file);
-  const auto stored = co_await read_backup(folder.context, hold, longer.file, range.front());
-  co_return end&& stored && !std::ranges::equal(end->front(), *stored);
+/// Compares the last `length` bytes of a file with those that end at `end` in the backup of another. None if
+/// either cannot be read.
+Task<std::optional<bool>> matches_backup(const FolderState& folder, const SeenFile& file,
+                                         std::uint64_t length, library::FileSong other, std::uint64_t end) {
+  if (length > std::min(file.stamp.size, end)) co_return false;
+  while (length > 0) {
+    const core::ByteRange theirs{end - length, length};
+    const auto stored = co_await read_backup(folder.context, hold_id(folder, other), other.audio, theirs);
+    if (!stored || stored->empty()) co_return std::nullopt;
+    const std::array<core::ByteRange, 1> ours{{{file.stamp.size - length, stored->size()}}};
+    auto read = [&] { return read_ranges(folder.absolute(file.path), ours); };
+    const auto found = co_await core::run_on(folder.context.disk, std::move(read));
+    if (!found) co_return std::nullopt;
+    if (found->front() != *stored) co_return false;
+    length -= stored->size();
+  }
+  co_return true;
+}
+
+/// For a corrupt FLAC whose earlier version has no packet hash: whether that one had the same frames.
+Task<bool> was_corrupt_before(const FolderState& folder, library::FileSong good, const SeenFile& file,
+                              library::ReferencedFile& opened) {
+  const auto packets = co_await opened.hash_packets(folder.context.clock.now() + kFileTimeout);
+  if (!packets) co_return false;
+  const auto same = co_await matches_backup(folder, file, packets->bytes, good, good.size);
+  co_return same.value_or(false);
 }
 
 void admit(FolderState& folder, const std::string& path, Damage damage, bool stays_flagged) {
@@ -198,6 +213,7 @@ DamageCheck::DamageCheck(const rules::ingest::KnownFiles& known, const Walk& wal
     if (const auto held = held_file(file))
       (file.songs.empty() ? plain_files_ : song_files_).insert(held->audio);
     for (const core::FileIdentity& song : file.songs) streams_.insert(song.stream);
+    if (file.audio.packets != core::Digest{}) streams_.insert(file.audio.packets);
     if (file.suspect && file.suspect->has_good_copy) suspects_.emplace(file.suspect->hash, file);
   };
   for (const auto& [directory, files] : walk.changed) {
@@ -208,6 +224,7 @@ DamageCheck::DamageCheck(const rules::ingest::KnownFiles& known, const Walk& wal
   for (const auto& [path, file] : known.files()) {
     if (!file.deleted && !walk.is_gone(path)) continue;
     note(file);
+    if (const auto held = held_file(file); held && is_original(path)) song_files_.insert(held->audio);
     if (!file.deleted)
       gone_[{std::string(rules::ingest::name_of(path)), file.stamp.size, file.stamp.modified_ns}] = path;
     if (!is_displaced(path) && !is_cue_image(file) && !file.songs.empty())
@@ -230,8 +247,10 @@ Task<const KnownFile*> DamageCheck::longer_namesake(FolderState& folder, const S
     const core::TagPrint& was = entry->songs.front().tags;
     if (!was.has("title", tags.title) || !was.has("artist", tags.artist) || !was.has("album", tags.album))
       continue;
-    const bool is_other_rip = co_await differs_from_backup(folder, file, entry->songs.front());
-    if (!is_other_rip) co_return folder.list->known().find(gone->second);
+    const library::FileSong longer{entry->songs.front().song, entry->songs.front().file};
+    const auto length = std::min<std::uint64_t>(file.stamp.size, 4096);
+    const auto is_its_start = co_await matches_backup(folder, file, length, longer, file.stamp.size);
+    if (is_its_start.value_or(true)) co_return folder.list->known().find(gone->second);
   }
   co_return nullptr;
 }
@@ -280,9 +299,11 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
 }
 
 Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& context, const KnownFile& good,
-                                                           const SeenFile& file,
-                                                           library::ReferencedFile& opened) const {
-  const auto examined = co_await examine_audio(context, opened);
+                                                           const SeenFile& file, Checked& checked) const {
+  const auto& packets = checked.audio.packets;
+  if (packets != core::Digest{} && (packets == good.audio.packets || streams_.contains(packets)))
+    co_return Kind();
+  const auto examined = co_await examine_audio(context, *checked.opened);
   if (!examined && !is_lasting(examined.error())) co_return std::unexpected(examined.error());
   if (!examined) co_return Kind(Damage::Kind::kUnparsable);
   const core::Song& found = examined->record.song;
@@ -292,13 +313,10 @@ Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& contex
   if (is_known && !stated) co_return Kind();
 
   const bool same_time = file.stamp.modified_ns == good.stamp.modified_ns;
-  const auto decoded = co_await opened.verify_audio(context.clock.now() + kFileTimeout);
-  if (!decoded && !is_lasting(decoded.error())) co_return std::unexpected(decoded.error());
-  if (!decoded && is_known && !same_time && !good.suspect) {
-    const auto facts = co_await context.library.derived_facts(good.songs.front().song, context.deadline());
-    if (facts && facts->damaged) co_return Kind();  // a retag of a file that never decoded
+  if (checked.audio.state == AudioCheck::State::kRead) {
+    KADENZA_CO_TRY(checked.audio, co_await check_audio(context, *checked.opened, true));
   }
-  if (!decoded) co_return Kind(Damage::Kind::kUndecodable);
+  if (checked.audio.state != AudioCheck::State::kDecoded) co_return Kind(Damage::Kind::kUndecodable);
   if (is_known) co_return Kind();
   KADENZA_CO_TRY(const auto duration, co_await least_duration(context, good));
   if (found.properties.duration + core::kSameAudioTolerance < duration)
@@ -317,6 +335,16 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
                  co_await context.referenced_songs.open(folder.file(file.path), std::move(owner),
                                                         context.clock.now() + kFileTimeout));
   const auto hash = checked.opened->audio();
+  if (is_parsed_as_audio(file.path)) {
+    const auto audio = co_await check_audio(context, *checked.opened, false);
+    if (!audio) checked.media_error = audio.error();
+    checked.audio = audio.value_or(AudioCheck());
+    // A full decode of the same bytes still holds.
+    const KnownFile* listed = folder.list->known().find(file.path);
+    if (listed != nullptr && held_file(*listed).value_or(library::FileSong()).audio == hash &&
+        listed->audio.packets != core::Digest{} && listed->audio.state > checked.audio.state)
+      checked.audio = listed->audio;
+  }
   const auto admitted = folder.admitted.find(file.path);
   if (admitted != folder.admitted.end() && admitted->second.hash == hash) co_return checked;
   auto good = deleted_original(folder.list->known(), file.path, hash);
@@ -325,16 +353,29 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
   if (!held || held->audio == hash || (good->suspect && !good->suspect->has_good_copy)) co_return checked;
 
   if (is_read_error(good->suspect)) good->suspect.reset();
+  if (checked.audio.state == AudioCheck::State::kCorrupt &&
+      good->audio.state == AudioCheck::State::kNotRead) {
+    const bool is_retag = co_await was_corrupt_before(folder, *held, file, *checked.opened);
+    if (is_retag) {
+      for (const std::string& path : folder.list->known().paths_of(held->id))
+        note_audio_check(folder, path, held->audio, checked.audio);
+      co_return checked;
+    }
+  }
   Kind kind;
   if (good->suspect && good->suspect->hash == hash) {
     kind = good->suspect->kind;
+  } else if (checked.media_error) {
+    co_return checked;
   } else if (!good->songs.empty()) {
-    KADENZA_CO_TRY(kind, co_await compare_audio(context, *good, file, *checked.opened));
-    if (!kind) {
+    const auto compared = co_await compare_audio(context, *good, file, checked);
+    if (!compared) checked.media_error = compared.error();
+    kind = compared.value_or(Kind());
+    if (compared && !kind) {
       const bool is_rotten = co_await has_rotten_tags(folder, *good, file, *checked.opened);
       if (is_rotten) kind = Damage::Kind::kSameTime;
     }
-  } else if (!plain_files_.contains(hash)) {
+  } else if (!plain_files_.contains(hash) && !streams_.contains(checked.audio.packets)) {
     kind = co_await compare_plain(folder, *good, file);
   }
   if (!kind) co_return checked;
@@ -392,18 +433,18 @@ Task<Result<void>> confirm_suspects(FolderState& folder) {
   co_return Result<void>();
 }
 
-std::uint64_t accept_changes(FolderState& folder, const std::string& path) {
+PathSet accept_changes(FolderState& folder, const std::string& path) {
   const PathSet scope{path};
-  std::uint64_t count = 0;
+  PathSet accepted;
   for (const auto& [listed, file] : folder.list->known().files()) {
     if (file.deleted || (!file.suspect && !folder.postponed.contains(listed)) || !is_within(listed, scope))
       continue;
     if (is_read_error(file.suspect)) continue;
     if (file.suspect) admit(folder, listed, *file.suspect, false);
     folder.hurried.insert(listed);
-    ++count;
+    accepted.insert(listed);
   }
-  return count;
+  return accepted;
 }
 
 }  // namespace kadenza::services::folders

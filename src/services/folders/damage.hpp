@@ -12,7 +12,8 @@
 #include "services/folders/folder_state.hpp"
 #include "services/folders/walk.hpp"
 
-/// Tells damage from edits, so that damage never replaces a good copy. On the context's strand.
+/// Tells damage from edits, which decides what plays. What is kept does not depend on it. On the context's
+/// strand.
 ///
 /// A song's file is *suspect* if it no longer parses, or if its audio changed and it now fails to decode, is
 /// shorter, or kept its modification time. Taggers can keep size and time, so a change outside the audio is
@@ -36,6 +37,9 @@ class DamageCheck {
   struct Checked {
     std::unique_ptr<library::ReferencedFile> opened;  ///< the very bytes that were checked
     std::optional<rules::ingest::KnownFile> suspect;  ///< the entry to list instead of importing the file
+    rules::ingest::AudioCheck audio;
+    std::optional<core::Error>
+        media_error;  ///< the audio could not be compared, so it must not become a song yet
   };
 
   DamageCheck() = default;
@@ -56,7 +60,7 @@ class DamageCheck {
                                                            const std::string& path,
                                                            const core::Digest& hash) const;
   core::Task<core::Result<Kind>> compare_audio(const Context& context, const rules::ingest::KnownFile& good,
-                                               const SeenFile& file, library::ReferencedFile& opened) const;
+                                               const SeenFile& file, Checked& checked) const;
 
   // Hashes of the listed files that changed or vanished in this scan, and so may have been moved.
   std::set<core::Digest> song_files_, plain_files_, streams_;
@@ -68,7 +72,8 @@ class DamageCheck {
 
 /// Asks the nodes for the good versions of the suspect files, and admits and queues the files that have none.
 core::Task<core::Result<void>> confirm_suspects(FolderState& folder);
-/// Admits and queues the suspect and postponed files within `path`, and counts them. The list must be loaded.
-std::uint64_t accept_changes(FolderState& folder, const std::string& path);
+/// Admits and queues the suspect and postponed files within `path`, and returns them. The list must be
+/// loaded.
+PathSet accept_changes(FolderState& folder, const std::string& path);
 
 }  // namespace kadenza::services::folders

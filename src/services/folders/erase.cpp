@@ -149,11 +149,11 @@ class Erasure {
     const auto directory = rules::ingest::folder_of(request_.within);
     const PathSet nearby{album_directory(directory)};
     for (const auto& [path, file] : folder_.list->known().files()) {
-      if (is_target(path) || is_displaced(path)) continue;
-      const auto shown = display_path(folder_.absolute(path));
+      if (is_target(path) || !has_hold(path)) continue;
+      const auto shown = display_path(folder_.absolute(std::string(path_of_key(path))));
       for (const library::FileSong& held : holds_of(file)) {
         if (!files_.contains(held.audio)) continue;
-        needed_.insert(core::Hold{held.id, request_.folder}.id(held.audio));
+        needed_.insert(hold_id(folder_, held));
         name(core::message("folder_erase_other_path", "{} has the same content. Erase it too.", shown));
       }
       if (file.songs.empty() || !is_within(path, nearby)) continue;
@@ -189,7 +189,9 @@ class Erasure {
     if (hold && hold->folder == request_.folder) {
       doomed_.push_back(row.id);
       const library::FileSong file{hold->song, row.audio, row.size};
-      const core::Release release{.cause = core::Release::Cause::kPruned, .host = context_.node};
+      const core::Release release{.cause = core::Release::Cause::kPruned,
+                                  .host = context_.node,
+                                  .proof = core::Release::Proof::kAccepted};
       if (!request_.dry_run)
         co_return co_await context_.referenced_songs.release(request_.folder, file, release);
     } else if (hold && !hold->folder.empty()) {
@@ -227,7 +229,7 @@ class Erasure {
       for (; !doomed_.empty() && page.size() < core::kPageLimitMax; doomed_.pop_back())
         page.push_back(doomed_.back());
       KADENZA_CO_TRY(const auto emptied, co_await context_.library.editor()->trash().empty(
-                                             std::move(page), on_host, context_.deadline()));
+                                             std::move(page), on_host, context_.deadline(), true));
       for (const auto& skipped : emptied.skipped) {
         if (skipped.reason.is(core::message_ids::kTrashEntryUnknown)) continue;  // already deleted
         result_.complete = false;

@@ -18,6 +18,7 @@
 #include "core/mount_table.hpp"
 #include "core/song_editor.hpp"
 #include "rules/ingest/text.hpp"
+#include "services/folders/changes/review.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/lost_references.hpp"
 #include "services/folders/scrub.hpp"
@@ -48,12 +49,8 @@ Result<core::Principal> folder_owner(const Context& context, const std::string& 
   const auto key = owner.empty() ? context.first_admin() : owner;
   auto principal = context.accounts.principal_of(key);
   if (principal && principal->role >= core::Role::kUploader) return principal;
-  return core::fail(
-      core::Errc::kInvalidArgument,
-      core::message("folder_owner_invalid",
-                    "“{}” is not an enabled uploader or admin. Choose one with “kadenza folder add "
-                    "PATH --owner NAME”.",
-                    core::owner_name(key.empty() ? std::string_view("admin") : key)));
+  return core::fail(core::Errc::kInvalidArgument,
+                    invalid_owner(core::owner_name(key.empty() ? std::string_view("admin") : key)));
 }
 
 Folder::Folder(const Context& context, const FolderSettings& settings)
@@ -67,6 +64,7 @@ Folder::Folder(const Context& context, const FolderSettings& settings)
 void Folder::start() {
   background_.spawn_restarting([this] { return run(); }, context_.clock, context_.timers);
   background_.spawn_restarting([this] { return scrub(); }, context_.clock, context_.timers);
+  background_.spawn_restarting([this] { return review(); }, context_.clock, context_.timers);
   if (state_.watcher.descriptor() >= 0) background_.spawn([this] { return follow_events(); });
 }
 
@@ -102,6 +100,30 @@ Task<void> Folder::scrub() {
     if (!period) continue;
     const auto changed = co_await scrub_folder(state_, *period);
     for (const std::string& path : changed.value_or(std::vector<std::string>())) read_again(path);
+  }
+}
+
+/// Only the node that reads the folder may change its list, and an offline folder's scans do not check that.
+Task<Result<void>> Folder::review_once() {
+  if (!context_.referenced_songs.has_holds()) co_return core::fail(core::Errc::kUnavailable);
+  KADENZA_CO_TRY_VOID(co_await context_.check_caught_up());
+  KADENZA_CO_TRY(const auto folders,
+                 co_await file_lists::listed_folders(context_.documents, context_.deadline()));
+  const auto listed = std::ranges::find(folders, state_.settings.id, &file_lists::ListedFolder::id);
+  if (listed == folders.end() || listed->epoch > state_.settings.epoch)
+    co_return core::fail(core::Errc::kConflict);
+  KADENZA_CO_TRY_VOID(co_await review_overwritten(state_));
+  if (progress_.problem) co_return Result<void>();
+  co_return co_await review_audio(state_);
+}
+
+Task<void> Folder::review() {
+  for (core::Duration retry{}; !state_.stopping;) {
+    while (scanning_ || (!progress_.last_scan && !progress_.problem))
+      co_await context_.timers.sleep_until(context_.clock.now() + kEventDelay);
+    const auto reviewed = co_await review_once();
+    retry = reviewed ? core::Duration() : kScanRetry.next(retry);
+    co_await context_.timers.sleep_until(context_.clock.now() + (reviewed ? kHoldsPeriod : retry));
   }
 }
 
@@ -190,13 +212,24 @@ Task<void> Folder::hold_files() {
 
 Task<Result<ScanOutcome>> Folder::scan_as_owner(ScanRequest request) {
   KADENZA_CO_TRY_VOID(context_.referenced_songs.check_level());
-  KADENZA_CO_TRY(const auto owner, folder_owner(context_, state_.settings.owner));
+  // The host's operator has added the folder, so its backup does not depend on an account.
+  const std::string& key = state_.settings.owner;
+  const auto account = folder_owner(context_, key);
+  const auto owner = account.value_or(core::Principal{
+      std::string(core::account_name_of(key)), core::Role::kUploader, std::string(core::account_id_of(key))});
   if (!references_checked_ && request.scope.contains("")) {
     const auto checked = co_await queue_unreferenced_files(state_);
     references_checked_ = checked.value_or(false);
   }
   const bool release = std::exchange(release_, false);
   KADENZA_CO_TRY(auto outcome, co_await scan_folder(state_, owner, std::move(request), background_));
+  if (!account && !key.empty()) {
+    outcome.warnings.push_back(
+        core::message("folder_owner_disabled",
+                      "The folder is still scanned and backed up, but its owner “{}” is not an enabled "
+                      "uploader or admin. Choose another with “kadenza folder add PATH --owner NAME”.",
+                      owner.user));
+  }
   if (release && !outcome.offline) KADENZA_CO_TRY_VOID(co_await release_copies());
   co_return outcome;
 }

@@ -57,6 +57,8 @@ class Folder {
   core::Task<void> hold_files();
   core::Task<core::Result<void>> release_copies();
   core::Task<void> scrub();
+  core::Task<void> review();
+  core::Task<core::Result<void>> review_once();
   core::Task<void> follow_events();
   core::Task<void> sample_backup();
   void take_events();

@@ -3,14 +3,17 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <map>
 #include <span>
 #include <string_view>
 #include <utility>
 
+#include "core/holds.hpp"
 #include "core/sha256.hpp"
 #include "services/file_lists/versions.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
@@ -74,6 +77,28 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   listing.files.push_back(std::move(file));
 }
 
+/// The newest original gets its path, and the older ones have their hashes in their names.
+void add_original(const rules::ingest::KnownFiles& known, const std::string& key, bool to_repair,
+                  BackupListing& listing, std::vector<WantedFile>& wanted) {
+  constexpr std::size_t kStemBytesMax = 230, kHashLength = 8;
+  const KnownFile& original = *known.find(key);
+  BackupFile file{std::string(path_of_key(key)), original.stamp.modified_ns, *held_file(original)};
+  const bool is_newest = originals_of(known, file.path).front() == key;
+  if (to_repair) {
+    const KnownFile* now = known.find(file.path);
+    if (!is_newest || now == nullptr || now->deleted || now->suspect) return;
+    file.undoes = held_file(*now).value_or(library::FileSong()).audio;
+  } else if (!is_newest) {
+    const std::filesystem::path path(file.path);
+    const auto stem = path.stem().string();
+    file.path = path.parent_path() /
+                ((stem.size() > kStemBytesMax ? "[" : stem + " [") +
+                 file.stored.audio.text().substr(0, kHashLength) + ']' + path.extension().string());
+  }
+  wanted.push_back({listing.files.size()});
+  listing.files.push_back(std::move(file));
+}
+
 Task<Result<std::optional<core::Song>>> catalogued_song(const Context& context, core::SongId id) {
   core::LookupRequest lookup;
   lookup.songs.push_back(id);
@@ -98,11 +123,13 @@ std::string recovered_path(const library::FileSong& file, const std::optional<co
 /// Holds and the list travel separately, so a folder's node may die when only a file's hold has arrived.
 Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& list, BackupListing& listing,
                                       std::vector<WantedFile>& wanted) {
-  KADENZA_CO_TRY(const auto holds, co_await context.referenced_songs.active_holds(list->id()));
   std::map<core::Digest, library::FileSong> unlisted;
-  for (const library::FileSong& hold : holds) unlisted.emplace(hold.audio, hold);
+  library::HoldVisitor note = [&unlisted](const library::FileSong& file, const core::Song& row) {
+    if (core::is_active_hold(row) && !row.missing) unlisted.emplace(file.audio, file);
+  };
+  KADENZA_CO_TRY_VOID(co_await context.referenced_songs.visit_holds(list->id(), std::move(note)));
   const file_lists::FileVisitor is_named = [&unlisted](const std::string& path, const KnownFile& file) {
-    if (is_displaced(path)) return;
+    if (!has_hold(path)) return;
     for (const library::FileSong& hold : holds_of(file)) unlisted.erase(hold.audio);
   };
   for (const auto& entry : list->known().files()) is_named(entry.first, entry.second);
@@ -201,9 +228,15 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
     for (const auto& entry : then.files) add_backup_entry(entry.first, entry.second, query, listing, wanted);
     listing.complete = then.complete;
   } else {
-    if (!query.suspect) KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
+    if (!query.suspect && !query.originals)
+      KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
     const auto& files = list->known().files();
     for (const auto& [path, file] : files) {
+      if (is_original(path) && held_file(file)) {
+        ++listing.originals;
+        if (query.originals) add_original(list->known(), path, query.suspect, listing, wanted);
+      }
+      if (query.originals && !query.suspect) continue;
       // A deleted file must not keep a directory of its name from being restored.
       const auto below = file.deleted ? files.lower_bound(path + '/') : files.end();
       const bool is_in_the_way = below != files.end() && below->first.starts_with(path + '/');

@@ -28,11 +28,14 @@ struct BackupFile {
   std::optional<core::Message> unavailable = {};  ///< why it cannot be read
   std::optional<core::Message> outdated = {};     ///< why the folder's later version has no backup
   std::shared_ptr<const core::Song> other_rip = {};
+  std::optional<core::Digest> undoes = {};  ///< of an original in a repair: the hash of the changed file
 };
 
 struct BackupQuery {
   std::optional<core::WallTime> at;  ///< the folder as it was then
   bool suspect = false;              ///< only the good versions of suspect files
+  bool originals =
+      false;  ///< only the originals; with `suspect`, also the newest one of each other present file
 
   friend bool operator==(const BackupQuery&, const BackupQuery&) = default;
 };
@@ -41,7 +44,8 @@ struct BackupListing {
   std::vector<BackupFile> files;  ///< sorted by path
   bool complete = true;           ///< false: too few nodes answered, so files may be missing
   std::uint64_t bytes = 0;
-  std::uint64_t left_out = 0;  ///< files that the backup's rules do not cover
+  std::uint64_t left_out = 0;   ///< files that the backup's rules do not cover
+  std::uint64_t originals = 0;  ///< in the folder, whether or not `files` has them
 };
 
 /// Every file of the backup, and whether an online node has it: a read would wait for offline nodes until its

@@ -20,7 +20,9 @@
 #include "rules/ingest/encoding.hpp"
 #include "services/folders/access_advice.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/damage.hpp"
+#include "services/folders/disc_images.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/hung_paths.hpp"
@@ -67,7 +69,8 @@ bool needs_all_files(const rules::ingest::KnownFiles& known) {
   FolderSettings usual;
   usual.companions = true;
   return std::ranges::any_of(known.files(), [&usual](const auto& entry) {
-    return !entry.second.deleted && !is_backed_up(usual, {entry.first, entry.second.stamp}, true);
+    return !entry.second.deleted && !has_disc_image_name(entry.first) &&
+           !is_backed_up(usual, {entry.first, entry.second.stamp}, true);
   });
 }
 
@@ -294,7 +297,7 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
   if (settings.id.empty()) settings.id = new_id(request.path);
   settings.path = request.path;
   settings.removed = false;
-  settings.companions = true;
+  settings.companions = settings.disc_images = true;
   KADENZA_CO_TRY(const auto owner,
                  folder_owner(context_, request.owner.empty() ? settings.owner : request.owner));
   settings.owner = core::owner_key(owner);
@@ -368,7 +371,8 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::reconfigure(FolderSettings 
     auto reconsider = [&old] {
       if (!old.cache.retry_other_files()) old.cache.clear();
     };
-    if (old.settings.companions != settings.companions || old.settings.all_files != settings.all_files)
+    if (old.settings.companions != settings.companions || old.settings.disc_images != settings.disc_images ||
+        old.settings.all_files != settings.all_files)
       co_await core::run_on(context_.blocking, std::move(reconsider));
   }
   co_return folders_[settings.path] = std::make_shared<Folder>(context_, settings);
@@ -503,19 +507,29 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::find_local(std::string sele
   co_return found.local;
 }
 
-Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::string path) {
+Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::string path,
+                                                  std::set<core::Digest> only) {
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));
   auto settings = folder->state().settings;
-  std::uint64_t count = std::erase(settings.erased, path);
-  if (count > 0) {
+  if (only.empty() && std::erase(settings.erased, path) > 0) {
     KADENZA_CO_TRY(folder, co_await reconfigure(settings));
     if (!stopped_) folder->start();
-  } else {
-    count = accept_changes(folder->state(), path);
+    KADENZA_CO_TRY_VOID(co_await scan_now(folder));
+    co_return 1;
   }
+  const PathSet scope{path};
+  // Accepting a postponed file only has it read: its owner has not been told yet what has changed.
+  const auto postponed = folder->state().postponed;
+  OriginalFilter is_given_up = [&](const std::string& changed, const core::Digest& hash) {
+    return is_within(changed, scope) && (only.empty() ? !postponed.contains(changed) : only.contains(hash));
+  };
+  auto accepted = only.empty() ? accept_changes(folder->state(), path) : PathSet();
   KADENZA_CO_TRY_VOID(co_await scan_now(folder));
-  co_return count;
+  KADENZA_CO_TRY(auto changed, co_await accept_originals(folder->state(), std::move(is_given_up)));
+  KADENZA_CO_TRY_VOID(co_await folder->state().list.save());
+  accepted.merge(changed);
+  co_return accepted.size();
 }
 
 Task<Result<Erased>> FolderService::erase(std::string selector, std::string path, bool dry_run) {
@@ -569,10 +583,9 @@ Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies
                         "remove” first.",
                         scanned.error().detail));
     }
-    std::map<std::string, library::FileSong> deleted;
+    std::multimap<std::string, library::FileSong> deleted;
     for (const auto& [path, file] : (*found.list)->known().files()) {
-      if (const auto held = held_file(file); held && file.deleted)
-        deleted[std::string(path_of_key(path))] = *held;
+      if (const auto held = held_file(file); held && file.deleted) deleted.emplace(path_of_key(path), *held);
     }
     KADENZA_CO_TRY_VOID(co_await mark_lost_files(found.local->state(), std::move(deleted)));
   }

@@ -67,9 +67,11 @@ class FolderService {
   /// Scans first, so that a file which has moved or returned does not count as deleted. kConflict if the
   /// folder is offline.
   core::Task<core::Result<Pruned>> prune(std::string selector, bool with_copies, bool dry_run);
-  /// Takes the suspect and postponed files within the relative `path` as edits, and lets an erased `path` be
-  /// read again. Returns their number after a scan. kConflict if the folder is offline.
-  core::Task<core::Result<std::uint64_t>> accept(std::string selector, std::string path);
+  /// Takes the suspect and postponed files within the relative `path` as edits, scans, and releases the
+  /// originals there. With `only`, it just releases the originals with these hashes. An erased `path` is read
+  /// again instead. Returns the number of paths. kConflict if the folder is offline.
+  core::Task<core::Result<std::uint64_t>> accept(std::string selector, std::string path,
+                                                 std::set<core::Digest> only = {});
   /// Excludes the relative `path`, and deletes its backup at once. The file itself is not touched.
   core::Task<core::Result<Erased>> erase(std::string selector, std::string path, bool dry_run);
 

@@ -41,6 +41,7 @@ Task<Result<void>> SharedFileList::load() {
 
 Task<Result<void>> SharedFileList::save() {
   KADENZA_CO_TRY(const auto turn, co_await busy_.acquire(kListTurnTimeout));
+  if (list_.unsaved() > 0) KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.flush());
   // Save the versions before the list, so that a crash loses none.
   if (const auto count = std::ssize(versions_); count > 0) {
     KADENZA_CO_TRY_VOID(

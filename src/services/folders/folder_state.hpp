@@ -26,7 +26,7 @@ namespace kadenza::services::folders {
 struct ScanCounts {
   std::uint64_t files = 0, files_done = 0, bytes = 0, bytes_done = 0;  ///< of new and changed audio files
   std::uint64_t added = 0, existing = 0, updated = 0, moved = 0, deleted = 0, refused = 0, unsettled = 0;
-  std::uint64_t released_bytes = 0, suspect = 0;
+  std::uint64_t released_bytes = 0, suspect = 0, changed = 0;
 };
 
 /// The key of a song whose path now holds another song. It is not a valid path, but keeps the entry in the
@@ -34,17 +34,36 @@ struct ScanCounts {
 inline std::string displaced_key(const std::string& path, const core::SongId& song) {
   return path + '\0' + song.text();
 }
+/// The key of an earlier version that `path` keeps (changes/originals.hpp). It counts as displaced too, which
+/// is how 0.6.0 reads it.
+inline std::string original_key(std::string_view path, const core::SongId& hold) {
+  return std::string(path).append(2, '\0') + hold.text();
+}
+inline bool is_original(std::string_view key) {
+  return key.contains(std::string_view("\0\0", 2));
+}
 inline std::string_view path_of_key(std::string_view key) {
   return key.substr(0, key.find('\0'));
 }
 inline bool is_displaced(std::string_view key) {
   return key.find('\0') != std::string_view::npos;
 }
+/// Whether the entry is a reason to keep its file.
+inline bool has_hold(std::string_view key) {
+  return !is_displaced(key) || is_original(key);
+}
 
 inline std::unexpected<core::Error> incomplete_list() {
   return core::fail(core::Errc::kUnavailable,
                     core::message("folder_list_incomplete",
                                   "Too few nodes are online to read the whole file list. Try again later."));
+}
+
+inline core::Message invalid_owner(std::string_view name) {
+  return core::message("folder_owner_invalid",
+                       "“{}” is not an enabled uploader or admin. Choose one with “kadenza folder add "
+                       "PATH --owner NAME”.",
+                       name);
 }
 
 /// A folder's file list, which is read when it is first needed. On the context's strand.

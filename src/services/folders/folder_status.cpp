@@ -14,6 +14,7 @@
 #include "core/message_ids.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/damage.hpp"
+#include "services/folders/disc_images.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -35,6 +36,7 @@ struct CoverageCounter::Listing {
   };
 
   std::deque<Entry> entries;
+  std::map<std::string, std::vector<library::FileSong>> originals;  ///< by path
   bool complete = true, has_holds = false;
   core::Instant read_at{};
 };
@@ -45,11 +47,15 @@ using StatusEntry = CoverageCounter::Listing::Entry;
 
 constexpr auto kListingLifetime = std::chrono::minutes(10);
 
+bool is_corrupt(const KnownFile& file) {
+  return !file.deleted && !file.suspect && file.audio.state == rules::ingest::AudioCheck::State::kCorrupt;
+}
+
 /// The files that scans have left out, refused or put off, by the hash of their path. Blocking.
 Result<std::map<std::size_t, SeenFile>> files_without_song(ScanCache& cache) {
   using enum SeenFile::Result;
   std::map<std::size_t, SeenFile> all;
-  for (const auto kind : {kOther, kRefused, kRetry, kOpenPlaylist}) {
+  for (const auto kind : {kOther, kRefused, kRetry, kUnfiled, kOpenPlaylist}) {
     KADENZA_TRY(const auto some, cache.files_with(kind));
     for (const SeenFile& file : some) all.emplace(std::hash<std::string>()(file.path), file);
   }
@@ -80,6 +86,23 @@ class CoverageTally {
  public:
   CoverageTally(const library::Backup& backup, std::map<std::size_t, SeenFile> seen, bool with_files)
       : backup_(backup), seen_(std::move(seen)), with_files_(with_files) {}
+
+  /// Before any add().
+  void add_originals(const std::string& path, const std::vector<library::FileSong>& originals) {
+    FolderCoverage::File file{.path = path, .changed = true};
+    for (const library::FileSong& original : originals) {
+      if (backup_.files[next_file_++].readable_as || !backup_.complete) file.size += original.size;
+    }
+    file.state =
+        file.size > 0
+            ? FileCoverage{Coverage::kDeleted,
+                           core::message("folder_changed_kept", "its earlier audio is kept")}
+            : FileCoverage{Coverage::kMissing,
+                           core::message("folder_changed_no_copy", "the version before was never backed up")};
+    result_.original_bytes += file.size;
+    name(result_.changed, file);
+    if (with_files_) changed_.emplace(path, std::move(file));
+  }
 
   void add(const StatusEntry& entry, bool listed_elsewhere) {
     static const std::pair<std::string, KnownFile> usual;
@@ -121,7 +144,11 @@ class CoverageTally {
         reason =
             core::message("folder_file_needs_upgrade", "it is backed up once every node has been upgraded");
     }
+    file.corrupt = is_corrupt(known);
+    if (file.corrupt && reason.empty())
+      reason = core::message("folder_file_corrupt", "it was already damaged when it was first read");
     if (!reason.empty()) file.state.reason = std::move(reason);
+    if (file.corrupt) name(result_.corrupt, file);
     if (file.suspect) name(result_.suspect, file);
     if (file.state.coverage != Coverage::kMissing) result_.bytes_needed += file.size;
     count(std::move(file));
@@ -130,14 +157,17 @@ class CoverageTally {
   FolderCoverage finish() {
     for (const auto& [hash, file] : seen_) {
       const bool postponed = file.reason.is(core::message_ids::kFolderFilePostponed);
-      if (file.result == SeenFile::Result::kRetry) ++(postponed ? result_.postponed : result_.retried);
+      if (file.result == SeenFile::Result::kOther && has_disc_image_name(file.path))
+        ++result_.images_left_out;
+      if (file.needs_retry()) ++(postponed ? result_.postponed : result_.retried);
       const auto reason = file.reason.empty() ? core::message("folder_not_audio", "not audio") : file.reason;
       count({file.path,
              file.stamp.size,
              {postponed ? Coverage::kPending : Coverage::kNotCovered, reason},
              std::nullopt});
     }
-    for (auto* files : {&result_.files, &result_.suspect.files, &result_.gaps.files})
+    for (auto& without_entry : changed_) result_.files.push_back(std::move(without_entry.second));
+    for (auto* files : {&result_.files, &result_.corrupt.files, &result_.suspect.files, &result_.gaps.files})
       std::ranges::sort(*files, {}, &FolderCoverage::File::path);
     return std::move(result_);
   }
@@ -179,11 +209,16 @@ class CoverageTally {
     auto& counted = result_.counts[static_cast<std::size_t>(file.state.coverage)];
     ++counted.files;
     counted.bytes += file.size;
+    if (const auto change = changed_.extract(file.path)) {
+      file.changed = true;
+      if (file.state.reason.empty()) file.state.reason = change.mapped().state.reason;
+    }
     if (with_files_) result_.files.push_back(std::move(file));
   }
 
   const library::Backup& backup_;
-  std::map<std::size_t, SeenFile> seen_;  ///< those that no entry has accounted for
+  std::map<std::size_t, SeenFile> seen_;                 ///< those that no entry has accounted for
+  std::map<std::string, FolderCoverage::File> changed_;  ///< likewise
   const bool with_files_;
   std::size_t next_song_ = 0, next_file_ = 0;
   FolderCoverage result_;
@@ -198,6 +233,8 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
   listing->has_holds = context.referenced_songs.has_holds();
   listing->read_at = context.clock.now();
   const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
+    if (const auto held = held_file(file); held && is_original(path))
+      listing->originals[std::string(path_of_key(path))].push_back(*held);
     if (is_displaced(path) || path.ends_with('/')) return;
     StatusEntry& entry = listing->entries.emplace_back();
     entry.path_hash = std::hash<std::string>()(path);
@@ -206,7 +243,8 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
     entry.shard = file.shard;
     entry.saved = list->is_saved(path, file.shard);
     entry.has_songs = !is_cue_image(file);
-    if (with_files || !entry.held || file.deleted || file.suspect || file.gap != KnownFile::Gap::kNone)
+    if (with_files || !entry.held || file.deleted || file.suspect || is_corrupt(file) ||
+        file.gap != KnownFile::Gap::kNone)
       entry.whole = std::make_unique<std::pair<std::string, KnownFile>>(path, file);
   };
   if (with_files || list.is_complete() || !list->known().files().empty()) {
@@ -242,6 +280,8 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
   std::vector<library::FileSong> songs, files;
   std::set<std::uint32_t> shards;
   files.reserve(listing->entries.size());
+  for (const auto& changed : listing->originals)
+    files.insert(files.end(), changed.second.begin(), changed.second.end());
   for (const StatusEntry& entry : listing->entries) {
     shards.insert(entry.shard);
     if (entry.held) files.push_back(*entry.held);
@@ -260,6 +300,7 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
     if (!forgotten) confirmed = co_await back_up_shards(context, id, all);
   }
   CoverageTally tally(backup, std::move(seen), with_files);
+  for (const auto& changed : listing->originals) tally.add_originals(changed.first, changed.second);
   for (const StatusEntry& entry : listing->entries)
     tally.add(entry, entry.saved && confirmed.contains(entry.shard));
   auto coverage = tally.finish();

@@ -25,7 +25,7 @@ struct FolderCoverage {
     std::uint64_t size = 0;
     FileCoverage state;
     std::optional<core::SongId> song;
-    bool suspect = false;
+    bool suspect = false, changed = false, corrupt = false;
   };
   /// A number of files, and up to kNamedMax of them.
   struct Named {
@@ -36,6 +36,10 @@ struct FolderCoverage {
 
   std::array<Count, kCoverageNames.size()> counts{};
   Named suspect, gaps;                  ///< gaps are unreadable or too large
+  Named changed;                        ///< the paths with originals
+  Named corrupt;                        ///< damaged since before their first scan
+  std::uint64_t original_bytes = 0;     ///< of the originals that have a copy
+  std::uint64_t images_left_out = 0;    ///< files that may be disc images
   std::vector<core::NodeHealth> nodes;  ///< the other nodes that store songs
   bool backup_possible = false;
   bool list_backed_up = false;  ///< another node has the whole file list

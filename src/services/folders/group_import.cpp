@@ -141,15 +141,17 @@ Task<bool> GroupImport::read() {
   co_return !sources_.empty() && sources_.front() < audio_;
 }
 
-Task<Result<std::vector<core::AlbumId>>> GroupImport::plan() {
+Task<std::vector<core::AlbumId>> GroupImport::plan() {
   std::vector<rules::ingest::Release> none;
-  KADENZA_CO_TRY(auto planned,
-                 co_await rules::ingest::plan_for_library(context_.library, context_.clock, input_,
-                                                          std::move(none), context_.deadline()));
-  plan_ = std::move(planned.plan);
+  auto planned = co_await rules::ingest::plan_for_library(context_.library, context_.clock, input_,
+                                                          std::move(none), context_.deadline());
+  if (scan_.owner.user.empty()) planned = core::fail(Errc::kUnavailable, invalid_owner("admin"));
+  plan_ = planned ? std::move(planned->plan) : rules::ingest::FolderPlan();
+  plan_error_ = planned ? std::nullopt : std::optional(planned.error());
   std::vector<core::AlbumId> albums;
-  albums.reserve(planned.releases.size());
-  for (const auto& release : planned.releases) albums.push_back(release.name);
+  if (!planned) co_return albums;
+  albums.reserve(planned->releases.size());
+  for (const auto& release : planned->releases) albums.push_back(release.name);
   co_return albums;
 }
 
@@ -208,11 +210,11 @@ Task<void> GroupImport::store() {
 
   for (std::size_t index = 0; index < sources_.size() && sources_[index] < audio_; ++index) {
     const WalkedFile& file = files_[sources_[index]];
-    if (songs.contains(index) || !file.changed) continue;
+    if (songs.contains(index) || (!file.changed && !plan_error_)) continue;
     const core::Error unused{Errc::kInvalidArgument,
                              core::message("folder_file_unused", "other files of its folder have its songs")};
     const auto& error = input_.files[index].facts.error;
-    scan_.record(file.seen, error.value_or(unused));
+    scan_.record(file.seen, error.value_or(plan_error_.value_or(unused)));
   }
 }
 
@@ -237,6 +239,8 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
       context_.referenced_songs.is_referenced(checked->opened->audio());
   if (checked && checked->suspect) {
     added = *checked->suspect;
+  } else if (checked && checked->media_error) {
+    added = std::unexpected(*checked->media_error);
   } else if (keeps_songs) {
     added = *known;
     added->stamp = file.stamp;
@@ -250,6 +254,7 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
     added = co_await add_in_place(file, first, *checked->opened, false);
   }
   if (checked) checked->opened.reset();
+  if (added && checked && !checked->suspect) added->audio = checked->audio;
   Result<void> retired;
   if (added) retired = co_await scan_.retire(file.path, *added);
   if (!retired) added = std::unexpected(retired.error());
@@ -314,6 +319,7 @@ Task<std::vector<core::PreviousFile>> GroupImport::previous_files(std::string pa
   PathSet candidates, gone;
   const rules::ingest::KnownFiles::IsGone is_gone = [&](const std::string& other,
                                                         const KnownFile& known) -> std::optional<bool> {
+    if (is_original(other)) return std::nullopt;
     if (known.deleted || scan_.walk.is_gone(other) || gone.contains(other)) return true;
     if (is_within(other, scan_.walk.unreachable)) return std::nullopt;
     candidates.insert(other);

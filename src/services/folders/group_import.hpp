@@ -25,7 +25,7 @@ class GroupImport {
   /// Reads tags and texts. False if there is nothing to plan.
   core::Task<bool> read();
   /// Returns the albums that the group may store.
-  core::Task<core::Result<std::vector<core::AlbumId>>> plan();
+  core::Task<std::vector<core::AlbumId>> plan();
   core::Task<void> store();
 
   bool has_cue_image() const;
@@ -62,6 +62,7 @@ class GroupImport {
   rules::ingest::Folder input_;
   std::vector<std::size_t> sources_;  ///< for each file of `input_`, its index in `files_`
   rules::ingest::FolderPlan plan_;
+  std::optional<core::Error> plan_error_;  ///< `plan_` is then empty
   bool damaged_sidecar_ = false;  ///< the plan then does not apply to files that have kept their bytes
   core::Semaphore preparing_{1};
   std::map<std::size_t, std::optional<core::Image>> pictures_;  ///< by index in `input_`

@@ -56,7 +56,7 @@ Task<Result<std::size_t>> hold_all_lists(const Context& context) {
   for (const auto& folder : folders) {
     std::map<std::string, library::FileSong> files;
     file_lists::FileVisitor note = [&files](const std::string& path, const KnownFile& file) {
-      if (const auto held = held_file(file); held && !is_displaced(path)) files[path] = *held;
+      if (const auto held = held_file(file); held && has_hold(path)) files[path] = *held;
     };
     KADENZA_CO_TRY(
         const bool complete,
@@ -76,6 +76,10 @@ Task<Result<std::size_t>> hold_all_lists(const Context& context) {
 }
 
 }  // namespace
+
+core::SongId hold_id(const FolderState& folder, const library::FileSong& file) {
+  return core::Hold{file.id, folder.settings.id}.id(file.audio);
+}
 
 std::optional<library::FileSong> file_on_disk(const KnownFile& file) {
   const auto& damage = file.suspect;
@@ -121,28 +125,12 @@ Task<Result<void>> forget_references(FolderState& folder, std::string path, Know
 bool is_listed_elsewhere(const rules::ingest::KnownFiles& known, const std::string& path,
                          const library::FileSong& file) {
   return std::ranges::any_of(known.paths_of(file.id), [&](const std::string& other) {
-    return other != path && !is_displaced(other) && needs_hold(*known.find(other), file);
+    return other != path && has_hold(other) && needs_hold(*known.find(other), file);
   });
 }
 
-Task<Result<void>> release_overwritten(FolderState& folder, std::string path, KnownFile old,
-                                       KnownFile successor) {
-  core::Release release{.cause = core::Release::Cause::kOverwritten,
-                        .by = folder.settings.owner,
-                        .host = folder.context.node,
-                        .modified_ns = old.stamp.modified_ns,
-                        .path = path};
-  if (const auto next = held_file(successor))
-    release.successor = core::Hold{next->id, folder.settings.id}.id(next->audio);
-  const auto files = holds_of(old);
-  for (const library::FileSong& file : files) {
-    if (needs_hold(successor, file) || is_listed_elsewhere(folder.list->known(), path, file)) continue;
-    KADENZA_CO_TRY_VOID(co_await folder.context.referenced_songs.release(folder.settings.id, file, release));
-  }
-  co_return Result<void>();
-}
-
-Task<Result<void>> mark_lost_files(FolderState& folder, std::map<std::string, library::FileSong> deleted) {
+Task<Result<void>> mark_lost_files(FolderState& folder,
+                                   std::multimap<std::string, library::FileSong> deleted) {
   if (deleted.empty()) co_return Result<void>();
   const Context& context = folder.context;
   const std::vector<library::FileSong> no_songs;
@@ -176,11 +164,10 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
         co_await file_lists::list_folder(context.documents, std::move(own), context.deadline()));
   }
   std::set<std::string> images;
-  std::map<std::string, library::FileSong> deleted;
+  std::multimap<std::string, library::FileSong> deleted;
   // Stream the saved entries, so that an unchanged folder need not load its list into memory.
   file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
-    if (const auto held = held_file(file); held && file.deleted)
-      deleted[std::string(path_of_key(path))] = *held;
+    if (const auto held = held_file(file); held && file.deleted) deleted.emplace(path_of_key(path), *held);
     if (file.deleted) return;
     queue_work(folder, path, file);
     if (!held_file(file) && !file.songs.empty() && file.gap == KnownFile::Gap::kNone) images.insert(path);

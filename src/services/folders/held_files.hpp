@@ -14,6 +14,7 @@
 /// because the list may be incomplete. Runs on the context's strand.
 namespace kadenza::services::folders {
 
+core::SongId hold_id(const FolderState& folder, const library::FileSong& file);
 /// As held_file(), but the damaged version of a suspect file.
 std::optional<library::FileSong> file_on_disk(const rules::ingest::KnownFile& file);
 /// The results of held_file() and file_on_disk().
@@ -29,18 +30,14 @@ core::Task<core::Result<core::Digest>> hash_file(FolderState& folder, std::strin
 core::Task<core::Result<void>> forget_references(FolderState& folder, std::string path,
                                                  rules::ingest::KnownFile file, core::Digest kept = {});
 
-/// Whether an entry other than `path`, present or deleted, needs the same hold.
+/// Whether an entry other than `path`, present, deleted or an original, needs the same hold.
 bool is_listed_elsewhere(const rules::ingest::KnownFiles& known, const std::string& path,
                          const library::FileSong& file);
-/// Moves `old`, which was at `path`, to the trash in favour of `successor`, unless another entry needs it.
-core::Task<core::Result<void>> release_overwritten(FolderState& folder, std::string path,
-                                                   rules::ingest::KnownFile old,
-                                                   rules::ingest::KnownFile successor);
 
 /// Marks as missing those of these deleted files that no node has. Deleting one does that too, but needs all
 /// nodes online, and a restart ends its retries.
 core::Task<core::Result<void>> mark_lost_files(FolderState& folder,
-                                               std::map<std::string, library::FileSong> deleted);
+                                               std::multimap<std::string, library::FileSong> deleted);
 
 /// Queues every present file of the saved list. False if parts of the list may be missing.
 core::Task<core::Result<bool>> queue_all_holds(FolderState& folder);

@@ -10,6 +10,7 @@
 #include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/folders/disc_images.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/listeners/parallel.hpp"
 
@@ -39,6 +40,11 @@ void list_gap(ScanProgress& scan, const SeenFile& file, KnownFile::Gap gap) {
 Task<Result<std::optional<rules::ingest::Damage>>> list_plain_file(ScanProgress& scan, SeenFile file,
                                                                    bool wanted) {
   FolderState& folder = scan.folder;
+  // Filing is retried by every scan, which must not hash the file each time.
+  if (const auto* listed = folder.list->known().find(file.path);
+      file.needs_retry() && listed != nullptr && listed->stamp == file.stamp && held_file(*listed) &&
+      !listed->deleted && !listed->suspect && listed->gap == KnownFile::Gap::kNone)
+    co_return std::nullopt;
   KADENZA_CO_TRY(const auto slot, co_await scan.start_reading(file));
   KADENZA_CO_TRY(auto checked, co_await scan.damage.open(folder, file, core::owner_key(scan.owner)));
   const auto hash = std::exchange(checked.opened, nullptr)->audio();
@@ -49,7 +55,8 @@ Task<Result<std::optional<rules::ingest::Damage>>> list_plain_file(ScanProgress&
 
   const auto* known = folder.list->known().find(file.path);
   const bool is_same = known != nullptr && held_file(*known).value_or(library::FileSong()).audio == hash;
-  KnownFile entry{.stamp = file.stamp, .hash = file.stamp.size > 0 ? hash : core::Digest()};
+  KnownFile entry{
+      .stamp = file.stamp, .hash = file.stamp.size > 0 ? hash : core::Digest(), .audio = checked.audio};
   if (checked.suspect) {
     entry = std::move(*checked.suspect);
   } else if (is_same && !known->songs.empty()) {  // refused for its tags or its neighbours, so its songs stay
@@ -65,11 +72,30 @@ Task<Result<std::optional<rules::ingest::Damage>>> list_plain_file(ScanProgress&
   co_return entry.suspect;
 }
 
+/// The disc images that are music. A listed one that was rewritten stays so, since damage may hide what it
+/// is.
+Task<PathSet> music_images(ScanProgress& scan) {
+  FolderState& folder = scan.folder;
+  if (!folder.settings.disc_images || !folder.settings.companions) co_return PathSet();
+  auto find = [&scan] { return find_disc_images(scan.folder, scan.walk); };
+  auto images = co_await core::run_on(folder.context.disk, std::move(find));
+  for (const auto& [directory, walked] : scan.walk.changed) {
+    for (const WalkedFile& file : walked) {
+      const auto* known =
+          has_disc_image_name(file.seen.path) ? folder.list->known().find(file.seen.path) : nullptr;
+      if (known != nullptr && !known->deleted && (known->suspect || known->stamp != file.seen.stamp))
+        images.insert(file.seen.path);
+    }
+  }
+  co_return images;
+}
+
 /// The changed files that were not imported as songs, plus previously excluded files that are now near music.
-Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const MusicDirectories& music) {
+Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const MusicDirectories& music,
+                                                     const PathSet& images) {
   std::vector<SeenFile> files;
   PathSet changed;
-  bool has_audio = false;
+  bool has_audio = !images.empty();
   for (const auto& [directory, walked] : scan.walk.changed) {
     for (const WalkedFile& file : walked) {
       const std::string& path = file.seen.path;
@@ -92,7 +118,8 @@ Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const M
   for (SeenFile& file : left_out) {
     if (!changed.contains(file.path) && !scan.walk.is_gone(file.path) &&
         !is_within(file.path, scan.walk.unreachable) &&
-        is_backed_up(scan.folder.settings, file, music.contains(rules::ingest::folder_of(file.path))))
+        (images.contains(file.path) ||
+         is_backed_up(scan.folder.settings, file, music.contains(rules::ingest::folder_of(file.path)))))
       files.push_back(std::move(file));
   }
   co_return files;
@@ -111,15 +138,20 @@ void list_empty_directories(ScanProgress& scan, const MusicDirectories& music) {
 
 Task<Result<std::vector<SeenFile>>> list_plain_files(ScanProgress& scan) {
   FolderState& folder = scan.folder;
+  const auto images = co_await music_images(scan);
   MusicDirectories music;
   for (const auto& [path, file] : folder.list->known().files()) {
-    if (!file.deleted) music.note(path);
+    const bool is_image = folder.settings.disc_images && has_disc_image_name(path) &&
+                          !scan.walk.changed.contains(rules::ingest::folder_of(path));
+    if (!file.deleted && (is_image || has_audio_name(path))) music.note(path);
   }
   for (const auto& [directory, walked] : scan.walk.changed) {
-    for (const WalkedFile& file : walked) music.note(file.seen.path);
+    for (const WalkedFile& file : walked) {
+      if (has_audio_name(file.seen.path) || images.contains(file.seen.path)) music.note(file.seen.path);
+    }
   }
   list_empty_directories(scan, music);
-  KADENZA_CO_TRY(auto files, co_await plain_candidates(scan, music));
+  KADENZA_CO_TRY(auto files, co_await plain_candidates(scan, music, images));
 
   std::vector<SeenFile> troubled;
   listeners::IndexedJob list_one = [&](std::size_t index) -> Task<Result<void>> {
@@ -127,11 +159,14 @@ Task<Result<std::vector<SeenFile>>> list_plain_files(ScanProgress& scan) {
     SeenFile& file = files[index];
     const auto* known = folder.list->known().find(file.path);
     const bool is_listed = known != nullptr && !known->deleted;
+    const bool is_unfiled = file.needs_retry() && is_song_path(file.path);
     const bool wanted =
+        is_unfiled || images.contains(file.path) ||
         is_backed_up(folder.settings, file, music.contains(rules::ingest::folder_of(file.path)));
     Result<std::optional<rules::ingest::Damage>> damage;
     if (wanted || is_listed) damage = co_await list_plain_file(scan, file, wanted);
     if (damage && !*damage) {
+      if (is_unfiled) file.result = SeenFile::Result::kUnfiled;
       scan.results.files.push_back(std::move(file));
       co_return Result<void>();
     }

@@ -28,10 +28,10 @@ struct DroppedFile {
 core::Task<core::Result<void>> release_files(const Context& context, std::string folder,
                                              std::vector<DroppedFile> files, core::Release release,
                                              bool own) {
-  std::erase_if(files, [](const DroppedFile& file) { return is_displaced(file.path); });
+  std::erase_if(files, [](const DroppedFile& file) { return !has_hold(file.path); });
   listeners::IndexedJob release_one = [&](std::size_t index) {
     auto named = release;
-    named.path = files[index].path;
+    named.path = path_of_key(files[index].path);
     named.modified_ns = files[index].modified_ns;
     return context.referenced_songs.release(folder, files[index].held, std::move(named), own);
   };
@@ -65,8 +65,12 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   std::vector<library::FileSong> songs, files;
   for (const auto& [path, file] : list->known().files()) {
     if ((!file.deleted && !request.whole_folder) || !is_within(path_of_key(path), scope)) continue;
+    // An original goes only with its path, and says nothing about songs.
+    const auto* current = is_original(path) ? list->known().find(path_of_key(path)) : nullptr;
+    if (current != nullptr && !current->deleted && !request.whole_folder) continue;
     paths.push_back(path);
     files.push_back(held_file(file).value_or(library::FileSong()));
+    if (is_original(path)) continue;
     for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
   }
   KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(songs, request.folder, files));
@@ -132,7 +136,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     if (file == nullptr || (!file->deleted && !request.whole_folder) ||
         std::ranges::any_of(file->songs, is_kept))
       continue;
-    const bool has_copy = !is_displaced(paths[i]) && (backup.files[i].readable_as || !backup.complete);
+    const bool has_copy = has_hold(paths[i]) && (backup.files[i].readable_as || !backup.complete);
     if (has_copy && !request.with_copies) continue;
     if (has_copy && backup.files[i].held) ++pruned.released;
     if (request.dry_run) continue;
@@ -144,7 +148,10 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   }
   if (request.dry_run) co_return pruned;
   const core::Release release{
-      .cause = core::Release::Cause::kPruned, .by = core::owner_key(request.owner), .host = context.node};
+      .cause = core::Release::Cause::kPruned,
+      .by = core::owner_key(request.owner),
+      .host = context.node,
+      .proof = request.with_copies ? core::Release::Proof::kAccepted : core::Release::Proof::kNone};
   KADENZA_CO_TRY_VOID(co_await release_files(context, request.folder, std::move(dropped), release, true));
   KADENZA_CO_TRY_VOID(co_await list.save());
   co_return pruned;

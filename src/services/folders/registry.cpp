@@ -11,6 +11,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/json_getters.hpp"
 #include "core/replace_file.hpp"
 
 namespace kadenza::services::folders {
@@ -34,6 +35,7 @@ core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::p
         folder.epoch = epoch->to_number<std::uint64_t>();
       const auto* companions = entry.as_object().if_contains("companions");
       folder.companions = companions != nullptr && companions->as_bool();
+      folder.disc_images = core::json_flag(entry, "disc_images");
       const auto* all_files = entry.as_object().if_contains("all_files");
       folder.all_files = all_files != nullptr && all_files->as_bool();
       if (const auto* erased = entry.as_object().if_contains("erased")) {
@@ -64,6 +66,7 @@ core::Result<void> save_registry(const std::filesystem::path& file,
                               {"guess", folder.guess},    {"configured", folder.configured},
                               {"removed", folder.removed}};
     entry["companions"] = folder.companions;
+    entry["disc_images"] = folder.disc_images;
     entry["all_files"] = folder.all_files;
     auto& erased = entry["erased"].emplace_array();
     for (const std::string& path : folder.erased) erased.emplace_back(boost::algorithm::hex(path));

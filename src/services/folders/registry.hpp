@@ -27,6 +27,7 @@ struct FolderSettings {
   bool guess = true;
   /// Companions, hidden and refused files are backed up too. An upgrade alone must not send them to friends.
   bool companions = true;
+  bool disc_images = true;  ///< likewise
   bool all_files = false;
   std::vector<std::string> erased =
       {};                   ///< relative paths, any bytes; unlike `exclude`, no `add` replaces them

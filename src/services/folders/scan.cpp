@@ -13,6 +13,7 @@
 #include "rules/ingest/text.hpp"
 #include "services/folders/album_import.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/folder_playlists.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/plain_files.hpp"
@@ -157,11 +158,13 @@ class Scan : public std::enable_shared_from_this<Scan> {
     // No checkpoint from here on, so that an interrupted scan still finds a playlist changed the next time.
     KADENZA_CO_TRY(const auto troubled, co_await list_plain_files(progress_));
     KADENZA_CO_TRY_VOID(co_await forget_vanished(progress_));
-    for (const auto& old : progress_.replaced_suspects) {
-      if (const auto* successor = folder_.list->known().find(old.path))
-        KADENZA_CO_TRY_VOID(co_await release_overwritten(folder_, old.path, old.file, *successor));
-    }
-    KADENZA_CO_TRY_VOID(co_await import_playlists(progress_));
+    for (const auto& old : progress_.replaced_suspects)
+      KADENZA_CO_TRY_VOID(co_await supersede(folder_, old, old.path));
+    KADENZA_CO_TRY_VOID(co_await settle_originals(folder_, progress_.moved, progress_.time));
+    // The playlists of a removed account have been erased with it.
+    const auto owner = core::owner_key(progress_.owner);
+    if (context_.accounts.principal_of(owner) || std::ranges::count(context_.users(), owner) > 0)
+      KADENZA_CO_TRY_VOID(co_await import_playlists(progress_));
     progress_.results.files.insert(progress_.results.files.end(), troubled.begin(), troubled.end());
     co_return Result<void>();
   }

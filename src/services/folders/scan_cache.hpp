@@ -30,6 +30,7 @@ struct SeenFile {
     kRetry = 3,         ///< the next scan reads it again
     kOpenPlaylist = 4,  ///< a playlist with entries that are not songs yet
     kListed = 5,        ///< no song, but in the file list
+    kUnfiled = 6,       ///< in the file list, but filing it as a song failed; the next scan tries again
   };
 
   std::string path;  ///< relative to the folder; any bytes
@@ -37,6 +38,8 @@ struct SeenFile {
   Result result = Result::kOther;
   std::uint64_t plan = 0;  ///< of a song: a hash of what its neighbours contributed, such as the cover
   core::Message reason = {};
+
+  bool needs_retry() const { return result == Result::kRetry || result == Result::kUnfiled; }
 };
 
 /// A local SQLite database of the stamp and result of every file in one library folder. With it, a scan of an

@@ -9,6 +9,7 @@
 #include "rules/ingest/text.hpp"
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
@@ -63,8 +64,7 @@ void ScanProgress::record(SeenFile file, const core::Error& error) {
     failure = {error.code, core::message("folder_file_failed", "{} will be retried: {}",
                                          display_path(file.path), file.reason)};
   }
-  (is_about_the_file(error) && has_audio_name(file.path) ? refused : results.files)
-      .push_back(std::move(file));
+  (has_audio_name(file.path) ? refused : results.files).push_back(std::move(file));
 }
 
 void ScanProgress::record_unsettled(SeenFile file) {
@@ -94,13 +94,14 @@ Task<Result<void>> ScanProgress::retire(std::string path, KnownFile successor) {
   displaced.deleted = true;
   displaced.suspect.reset();
   std::erase_if(displaced.songs, [this](const core::FileIdentity& was) {
-    return !folder.list->known().paths_of(was.song).empty();
+    return !std::ranges::all_of(folder.list->known().paths_of(was.song), is_original);
   });
   if (!displaced.songs.empty())
     folder.list->put(displaced_key(path, displaced.songs.front().song), displaced);
-  if (!old->suspect)
-    co_return co_await release_overwritten(folder, std::move(path), std::move(*old), std::move(successor));
-  replaced_suspects.push_back({std::move(path), std::move(*old)});
+  old->until = time;
+  file_lists::Version replaced{path, std::move(*old)};
+  if (!replaced.file.suspect) co_return co_await supersede(folder, std::move(replaced), std::move(path));
+  replaced_suspects.push_back(std::move(replaced));
   co_return Result<void>();
 }
 

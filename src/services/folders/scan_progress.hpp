@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,11 +34,12 @@ struct ScanProgress {
   PathSet unsettled = {};              ///< directories with files that are still being written
   PathSet skipped = {};                ///< changed files that this scan does not read
   PathSet listed = {};                 ///< the paths that have got other audio than they had
-  std::vector<SeenFile> refused = {};  ///< audio files that wait for list_plain_files()
-  /// Released at the end of the scan: the file may reappear under another name, and the hold on its good
+  std::vector<SeenFile> refused = {};  ///< audio files that were not filed, and wait for list_plain_files()
+  /// Superseded at the end of the scan: the file may reappear under another name, and the hold on its good
   /// version could not be recreated.
   std::vector<file_lists::Version> replaced_suspects = {};
-  std::optional<core::Error> failure = {};  ///< the last one that a retry may fix
+  std::map<std::string, std::string> moved = {};  ///< the new path of each vanished file that was found again
+  std::optional<core::Error> failure = {};        ///< the last one that a retry may fix
   /// Bounds the files that are read at once, and their megabytes: a spinning disk is slow with many.
   core::Semaphore reading{48};
 
@@ -47,7 +49,7 @@ struct ScanProgress {
   void record(SeenFile file, const core::Error& error);
   void record_unsettled(SeenFile file);
 
-  /// Replaces the entry at `path` with `successor`, and moves the old version to the trash.
+  /// Replaces the entry at `path` with `successor`, and passes the old version to supersede().
   core::Task<core::Result<void>> retire(std::string path, rules::ingest::KnownFile successor);
   /// Marks the entry at `path` as deleted. It stays restorable until it is pruned.
   core::Task<core::Result<void>> mark_deleted(std::string path);

@@ -15,6 +15,7 @@
 #include "rules/ingest/text.hpp"
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/song_uses.hpp"
@@ -33,8 +34,8 @@ constexpr std::size_t kGonePerStray = 3;
 /// Where a deleted file has moved: a present file with the same bytes, or with the same audio if it appeared
 /// in the scan in which this one vanished. Any other file is independent, and the deleted one keeps its
 /// backup.
-std::optional<KnownFile> moved_to(const ScanProgress& scan, const std::string& path, const KnownFile& file,
-                                  bool just_now) {
+std::optional<std::string> moved_to(const ScanProgress& scan, const std::string& path, const KnownFile& file,
+                                    bool just_now) {
   const auto& known = scan.folder.list->known();
   const auto held = held_file(file);
   const auto has_its_audio = [&file](const KnownFile& other) {
@@ -48,7 +49,7 @@ std::optional<KnownFile> moved_to(const ScanProgress& scan, const std::string& p
     if (other.deleted || !has_its_audio(other)) continue;
     const auto theirs = held_file(other);
     const bool retagged = just_now && scan.listed.contains(candidate);
-    if (!held || is_displaced(path) || retagged || (theirs && theirs->audio == held->audio)) return other;
+    if (!held || is_displaced(path) || retagged || (theirs && theirs->audio == held->audio)) return candidate;
   }
   return std::nullopt;
 }
@@ -114,16 +115,17 @@ Task<Result<void>> forget_vanished(ScanProgress& scan) {
 
   std::vector<file_lists::Version> deleted;
   for (const auto& [path, file] : known.files()) {
-    if (file.deleted) deleted.push_back({path, file});
+    if (file.deleted && !is_original(path)) deleted.push_back({path, file});
   }
   for (const auto& entry : deleted) {
     const bool just_now = std::ranges::binary_search(vanished, entry.path);
     const auto successor = moved_to(scan, entry.path, entry.file, just_now);
     if (!successor && just_now && has_audio_name(entry.path)) ++folder.counts.deleted;
     if (!successor) continue;
-    if (!is_displaced(entry.path))
-      KADENZA_CO_TRY_VOID(co_await release_overwritten(folder, entry.path, entry.file, *successor));
     folder.list.erase(entry.path, scan.time);
+    if (is_displaced(entry.path)) continue;
+    scan.moved[entry.path] = *successor;
+    KADENZA_CO_TRY_VOID(co_await supersede(folder, entry, *successor));
   }
   const auto followed = co_await follow_copies(folder.context, folder.list, std::move(vanished));
   if (!followed)

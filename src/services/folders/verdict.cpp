@@ -60,7 +60,8 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderCoverage& coverage
         "no_space",
         core::message("folder_backup_no_space",
                       "The rest of the backup needs {} MB, and {} MB are free on {}. Free some space or "
-                      "raise --capacity there, run “kadenza trash empty”, or add a node.",
+                      "raise --capacity there, or add a node. “kadenza trash empty” frees the old versions "
+                      "that are no longer needed.",
                       (coverage.bytes_left + kMegabyte - 1) / kMegabyte, free / kMegabyte, online)};
   }
   if (!stalled) return std::nullopt;
@@ -70,6 +71,33 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderCoverage& coverage
                     "The backup has not advanced for {} minutes. See “kadenza folder status --files”, "
                     "and run “kadenza doctor” on {}.",
                     coverage.unchanged_for / std::chrono::minutes(1), online)};
+}
+
+std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const FolderCoverage& coverage) {
+  std::vector<Verdict::Cause> notices;
+  if (coverage.changed.count > 0) {
+    notices.push_back(
+        {"changed", core::message("folder_notice_changed",
+                                  "Files whose audio has changed: {} ({}). The backup keeps {} MB of their "
+                                  "earlier versions. Listen to each: “kadenza folder repair FILE” undoes the "
+                                  "change, and “kadenza folder accept PATH” gives up the earlier audio.",
+                                  coverage.changed.count, first_paths(coverage.changed),
+                                  (coverage.original_bytes + kMegabyte - 1) / kMegabyte)});
+  }
+  if (coverage.corrupt.count > 0) {
+    notices.push_back(
+        {"corrupt", core::message("folder_notice_corrupt",
+                                  "Files that were already damaged when Kadenza first read them: {} ({}). "
+                                  "They are backed up as they are. Replace them with good copies.",
+                                  coverage.corrupt.count, first_paths(coverage.corrupt))});
+  }
+  if (coverage.images_left_out > 0 && !settings.disc_images) {
+    notices.push_back(
+        {"disc_images", core::message("folder_notice_disc_images",
+                                      "SACD images and the .bin files of CUE sheets are left out. Run "
+                                      "“kadenza folder add” on this folder again to back them up.")});
+  }
+  return notices;
 }
 
 }  // namespace
@@ -85,6 +113,7 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
     verdict.state = Verdict::State::kStuck;
     return verdict;
   }
+  verdict.notices = notices_of(progress.settings, *coverage);
   const bool has_work = coverage->files_left > 0 || coverage->retried > 0 || !coverage->list_backed_up;
   if (!coverage->backup_possible) {
     causes.push_back(

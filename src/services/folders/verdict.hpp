@@ -26,7 +26,8 @@ struct Verdict {
 
   State state = State::kBackedUp;
   std::vector<Cause> causes;
-  bool copying = true;  ///< false: what is left will not be copied, so an estimate would mislead
+  std::vector<Cause> notices;  ///< worth knowing, but no failure
+  bool copying = true;         ///< false: what is left will not be copied, so an estimate would mislead
 };
 
 /// Pure.

@@ -301,8 +301,7 @@ class Walker {
       const auto file = std::ranges::lower_bound(
           files, old.path, {}, [](const WalkedFile& one) -> const std::string& { return one.seen.path; });
       if (file != files.end() && file->seen.path == old.path) {
-        file->changed =
-            request_.full || old.result == SeenFile::Result::kRetry || old.stamp != file->seen.stamp;
+        file->changed = request_.full || old.needs_retry() || old.stamp != file->seen.stamp;
         if (!file->changed) file->seen = std::move(old);
       } else if (!walk_.unreachable.contains(old.path)) {
         walk_.structure.gone_files.push_back(std::move(old.path));

@@ -9,6 +9,7 @@
 
 #include "services/blobs/folder_file.hpp"
 #include "services/library/song_store.hpp"
+#include "services/media/packet_hash.hpp"
 
 namespace kadenza::services::library {
 
@@ -19,7 +20,8 @@ class IncomingFile : public IncomingSong {
   virtual std::vector<core::Digest> chunks() const = 0;
   /// Refers to the file without storing a record, as commit() does with one.
   virtual core::Task<core::Result<void>> refer() = 0;
-  /// As in ReferencedFile.
+  // As in ReferencedFile.
+  virtual core::Task<core::Result<media::PacketHash>> hash_packets(core::Deadline deadline) = 0;
   virtual core::Task<core::Result<void>> verify_audio(core::Deadline deadline) = 0;
 
   bool is_reference() const final { return true; }

@@ -127,6 +127,11 @@ class LocalReferences::File final : public IncomingFile {
   std::vector<core::Digest> chunks() const override { return info_.chunks; }
 
   Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline deadline) override {
+    KADENZA_CO_TRY_VOID(co_await hash_packets(deadline));
+    co_return examined_song(*probe_, std::move(overrides), info_);
+  }
+
+  Task<Result<media::PacketHash>> hash_packets(core::Deadline deadline) override {
     if (info_.size == 0) co_return core::fail(Errc::kUnsupportedMedia, empty_file_message());
     if (!probe_) {
       auto probed = co_await library_.media.probe(opened_.file.get(), owner_, deadline);
@@ -135,7 +140,7 @@ class LocalReferences::File final : public IncomingFile {
       KADENZA_CO_TRY_VOID(co_await core::run_on(library_.folder_files.waiters(), std::move(check)));
       KADENZA_CO_TRY(probe_, std::move(probed));
     }
-    co_return examined_song(*probe_, std::move(overrides), info_);
+    co_return probe_->packets;
   }
 
   Task<Result<std::vector<std::uint8_t>>> read(core::ByteRange range) const override {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -14,6 +15,7 @@
 #include "core/release.hpp"
 #include "services/blobs/folder_file.hpp"
 #include "services/library/song_store.hpp"
+#include "services/media/packet_hash.hpp"
 
 /// The interface through which folder scans add and track songs whose files stay in a library folder
 /// (docs/design/replication.md). Nothing here writes to a folder.
@@ -33,6 +35,8 @@ class ReferencedFile {
   /// only once, whichever calls follow.
   virtual core::Task<core::Result<ExaminedSong>> examine(core::TagOverrides overrides,
                                                          core::Deadline deadline) = 0;
+  /// Fails as examine() does, except for its tags.
+  virtual core::Task<core::Result<media::PacketHash>> hash_packets(core::Deadline deadline) = 0;
   /// Decodes all of its audio. kDamagedMedia if that fails.
   virtual core::Task<core::Result<void>> verify_audio(core::Deadline deadline) = 0;
   /// Clears core::kCoverField or core::kLyricsField of a song, if the owner may edit it.
@@ -54,6 +58,8 @@ struct FileSong {
   core::Digest audio;
   std::uint64_t size = 0;  ///< needed only for holds
 };
+
+using HoldVisitor = std::function<void(const FileSong& file, const core::Song& row)>;
 
 /// How far a folder's songs and files have been copied to other nodes.
 struct Backup {
@@ -120,7 +126,7 @@ class ReferencedSongs {
   /// The folder's paths that a read or the scrub has found changed or gone since the last call. Never blocks.
   virtual std::set<std::string> take_failed_files(const std::filesystem::path& folder) = 0;
 
-  /// Whether the cluster has feature level 8. Below it, the next four calls do nothing. Never blocks.
+  /// Whether the cluster has feature level 8. Below it, the next five calls do nothing. Never blocks.
   virtual bool has_holds() const = 0;
   /// Takes the folder's hold on a present file, or takes it again. Reads the file only if no record here has
   /// its chunk hashes. kConflict if it has other bytes by now; otherwise fails as open() does.
@@ -129,13 +135,15 @@ class ReferencedSongs {
   /// For a listed file that this node cannot read in its folder: creates the hold, unless there has been one,
   /// if the store has the bytes. False if there is no hold afterwards.
   virtual core::Task<core::Result<bool>> hold_stored(std::string folder, FileSong song) = 0;
+  /// For a file that has left the folder: creates its hold, or takes it back out of the trash.
+  virtual core::Task<core::Result<void>> keep(std::string folder, FileSong song) = 0;
   /// Moves the file to the trash, dated now. `own`: this node reads the folder, or was the last to.
   virtual core::Task<core::Result<void>> release(std::string folder, FileSong song, core::Release release,
                                                  bool own = true) = 0;
   /// The same for every hold of the folder that is still active.
   virtual core::Task<core::Result<void>> release_all(std::string folder, core::Release release, bool own) = 0;
-  /// The folder's active holds in this node's catalogue, except those of which no node has the file.
-  virtual core::Task<core::Result<std::vector<FileSong>>> active_holds(std::string folder) = 0;
+  /// Visits the folder's holds in this node's catalogue, even expired ones, on the caller's executor.
+  virtual core::Task<core::Result<void>> visit_holds(std::string folder, HoldVisitor visit) = 0;
   /// The songs, holds and attachments in this node's catalogue that name these bytes, even expired ones.
   virtual core::Task<core::Result<std::vector<core::Song>>> rows_with(core::Digest file) = 0;
 

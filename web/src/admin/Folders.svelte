@@ -40,10 +40,11 @@
       ? t('folders.estimate', { size, time: span(seconds_left * 1000) })
       : t('folders.left', { size });
   }
-  function detail({ problem, causes, warnings, coverage, backup }: Folder): string {
+  function detail({ problem, causes, notices = [], warnings, coverage, backup }: Folder): string {
     const reasons = causes ?? (problem ? [problem] : []); // an older node gives no causes
     return joined(
       ...reasons.map(serverText),
+      ...notices.map(serverText),
       ...kinds.map((kind) => coverage[kind].files > 0 && t(`folders.${kind}`, { n: coverage[kind].files })),
       (backup.possible || !causes) && backupText(backup),
       !!backup.bytes_needed && t('folders.needed', { size: bytes(backup.bytes_needed) }),

@@ -9,6 +9,8 @@ type Emptied = Schemas['TrashEmptied'];
 
 const pageSize = 500;
 const emptyBatch = 100;
+/** For an overwritten file, a replica reads the whole newer version. */
+const emptyBatchBytes = 200_000_000;
 const entriesMax = 10_000;
 
 /** The latest entries; `next` is set if there are more than `entriesMax`. */
@@ -26,8 +28,15 @@ export const restoreFromTrash = (id: string) => request<Song>('POST', `/trash/${
 
 export async function emptyTrash(entries: TrashEntry[]): Promise<Emptied> {
   const all: Emptied = { files: 0, bytes: 0, skipped: [] };
-  for (let from = 0; from < entries.length; from += emptyBatch) {
-    const ids = entries.slice(from, from + emptyBatch).map(({ id }) => id);
+  for (let from = 0; from < entries.length;) {
+    const ids: string[] = [];
+    let batchBytes = 0;
+    for (const { id, size } of entries.slice(from, from + emptyBatch)) {
+      ids.push(id);
+      batchBytes += size;
+      if (batchBytes >= emptyBatchBytes) break;
+    }
+    from += ids.length;
     const { files, bytes, skipped } = await request<Emptied>('POST', '/trash/empty', { ids });
     all.files += files;
     all.bytes += bytes;

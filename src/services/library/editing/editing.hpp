@@ -47,8 +47,10 @@ class Replication {
                                                core::Deadline deadline) = 0;
   /// The cover of the song's record.
   virtual core::Task<core::Result<core::Image>> stored_cover(core::Song song, core::Deadline deadline) = 0;
-  /// Whether a node other than the row's source has its file, or no other node could store it.
-  virtual core::Task<bool> is_backed_up(core::Song /*row*/, core::Deadline /*deadline*/) { co_return true; }
+  /// Has a node other than the row's source verify all of its stored copy. A lone node verifies its own.
+  virtual core::Task<bool> is_backed_up(core::Song row, core::Deadline deadline) {
+    return confirm(std::move(row), deadline);
+  }
   /// None on a standalone node.
   virtual std::optional<core::NodeId> node() const { return std::nullopt; }
   virtual bool is_member(const core::NodeId& /*node*/) const { return false; }

@@ -172,6 +172,9 @@ class OpenedFile final : public ReferencedFile {
     co_return examined;
   }
 
+  Task<Result<media::PacketHash>> hash_packets(core::Deadline deadline) override {
+    return file_->hash_packets(deadline);
+  }
   Task<Result<void>> verify_audio(core::Deadline deadline) override { return file_->verify_audio(deadline); }
 
   Task<Result<void>> detach(core::SongId id, std::string field, bool by_admin) override {
@@ -326,6 +329,9 @@ class FolderSongs final : public ReferencedSongs {
   Task<Result<bool>> hold_stored(std::string folder, FileSong song) override {
     return hold_stored_file(node_->editing(), std::move(folder), song);
   }
+  Task<Result<void>> keep(std::string folder, FileSong song) override {
+    return keep_hold(node_->editing(), std::move(folder), song);
+  }
   Task<Result<void>> release(std::string folder, FileSong song, core::Release release, bool own) override {
     return release_hold(node_->editing(), std::move(folder), song, std::move(release), own);
   }
@@ -336,8 +342,8 @@ class FolderSongs final : public ReferencedSongs {
     return release_holds(node_->editing(), std::move(folder), std::move(release), own);
   }
 
-  Task<Result<std::vector<FileSong>>> active_holds(std::string folder) override {
-    return active_holds_of(node_->editing(), std::move(folder));
+  Task<Result<void>> visit_holds(std::string folder, HoldVisitor visit) override {
+    return visit_holds_of(node_->editing(), std::move(folder), std::move(visit));
   }
 
   Task<Result<Backup>> backup(std::vector<FileSong> songs, std::string folder,

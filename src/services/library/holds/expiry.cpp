@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -11,6 +10,7 @@
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "services/library/editing/conflicts.hpp"
+#include "services/library/holds/expiry_guard.hpp"
 
 namespace kadenza::services::library {
 
@@ -21,7 +21,8 @@ using core::Task;
 
 namespace {
 
-constexpr auto kExpiryStepTimeout = std::chrono::minutes(2);
+/// Enough for a slow disk to verify the largest file.
+constexpr auto kExpiryStepTimeout = std::chrono::minutes(10);
 
 bool is_cover_or_lyrics(const Song& row) {
   return row.attachment && !core::Hold::of(row);
@@ -37,24 +38,6 @@ Task<Result<bool>> is_used_by_a_song(const Editing& editing, const Song& row) {
   const auto query = RowQuery::of(RowQuery::By::kAttachment, row.id, 1);
   KADENZA_CO_TRY(const auto users, co_await editing.rows.find(query));
   co_return !users.empty();
-}
-
-/// Whether the row is an overwritten file whose path has no later version on another node yet.
-Task<Result<bool>> is_last_backup(const Editing& editing, Song row) {
-  std::set<core::SongId> seen;
-  for (auto release = core::release_of(row); release && release->successor;) {
-    if (!seen.insert(*release->successor).second) break;
-    KADENZA_CO_TRY(const auto next, co_await find_row(editing, *release->successor));
-    if (!next) co_return true;
-    if (!core::is_expired(*next)) {
-      const bool backed_up =
-          co_await editing.replication.is_backed_up(*next, editing.clock.now() + kExpiryStepTimeout);
-      if (backed_up) break;
-    }
-    release = core::release_of(*next);
-    if (!release) co_return true;
-  }
-  co_return false;
 }
 
 /// A hold's row may have arrived without its record, as when the folder's node died between the two. The file
@@ -99,17 +82,16 @@ Task<Result<bool>> expire_due(const Editing& editing, Song row) {
     KADENZA_CO_TRY_VOID(co_await free_expired(editing, row.id));
     co_return false;
   }
-  KADENZA_CO_TRY(const bool last, co_await is_last_backup(editing, row));
-  if (last) co_return false;
   co_return co_await mark_expired(editing, std::move(row), editing.clock.now() + kExpiryStepTimeout);
 }
 
 }  // namespace
 
-Task<Result<bool>> mark_expired(const Editing& editing, Song row, core::Deadline deadline) {
+Task<Result<bool>> mark_expired(const Editing& editing, Song row, core::Deadline deadline, bool force) {
   KADENZA_CO_TRY_VOID(editing.songs.check_expiry());
   const auto retention = core::retention_of(row);
   if (retention.empty()) co_return false;
+  if (!force) KADENZA_CO_TRY_VOID(co_await check_expendable(editing, row, deadline));
   KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(row, deadline));
   KADENZA_CO_TRY(auto current, co_await find_row(editing, row.id));
   KADENZA_CO_TRY(const bool used, co_await is_used_by_a_song(editing, row));

@@ -12,8 +12,9 @@
 namespace kadenza::services::library {
 
 /// Marks the row as expired. False if it is not in the trash, or has been restored or released anew since it
-/// was read. Fails if a replica does not answer.
-core::Task<core::Result<bool>> mark_expired(const Editing& editing, core::Song row, core::Deadline deadline);
+/// was read. Fails if a replica does not answer, and without `force` as check_expendable() does.
+core::Task<core::Result<bool>> mark_expired(const Editing& editing, core::Song row, core::Deadline deadline,
+                                            bool force = false);
 
 /// Deletes this node's record of a marked row. Does nothing for another row, or without a record.
 core::Task<core::Result<void>> free_expired(const Editing& editing, core::SongId id);

@@ -32,6 +32,12 @@ Song released_now(const Editing& editing, const Song& hold, core::Release releas
   return with_release(editing, hold, release);
 }
 
+/// A file may go before it is held. A replica that has it as a song's audio will need a row all the same.
+Song row_of_gone_file(const Editing& editing, const Song& first, const std::optional<Song>& row) {
+  if (row && !core::is_expired(*row)) return *row;
+  return core::with_missing(row.value_or(first), true, editing.clock.wall_now());
+}
+
 Task<Result<void>> store_hold(const Editing& editing, Song hold, FolderFile file, core::SongId song,
                               core::Deadline deadline) {
   auto& references = *editing.songs.references();
@@ -97,14 +103,29 @@ Task<Result<bool>> hold_stored_file(const Editing& editing, std::string folder, 
   co_return true;
 }
 
+Task<Result<void>> keep_hold(const Editing& editing, std::string folder, FileSong song) {
+  if (!editing.songs.has_holds()) co_return Result<void>();
+  auto hold = first_hold(editing, folder, song);
+  KADENZA_CO_TRY(const auto row, co_await find_row(editing, hold.id));
+  if (row && core::is_active_hold(*row)) co_return Result<void>();
+  // As after take_hold() and the loss of the file, so that replicas know whose version they have.
+  hold.source = editing.replication.node();
+  hold = row_of_gone_file(editing, core::with_source(hold, std::nullopt), row);
+  if (row) hold = with_release(editing, hold, std::nullopt);
+  co_return co_await publish_one(editing, std::move(hold));
+}
+
 Task<Result<void>> release_hold(const Editing& editing, std::string folder, FileSong song,
                                 core::Release release, bool own) {
   if (!editing.songs.has_holds()) co_return Result<void>();
   auto hold = first_hold(editing, folder, song);
   KADENZA_CO_TRY(const auto row, co_await find_row(editing, hold.id));
-  if (row && core::release_of(*row)) co_return Result<void>();
-  // The file went before it was held. A replica that has it as a song's audio will need this row.
-  hold = row ? *row : core::with_missing(hold, true, editing.clock.wall_now());
+  // An earlier release is out of date if the file has returned and gone again before it was held.
+  const auto earlier = row ? core::release_of(*row) : std::nullopt;
+  if (earlier && earlier->cause == release.cause && earlier->successor == release.successor &&
+      earlier->proof == release.proof)
+    co_return Result<void>();
+  hold = row_of_gone_file(editing, hold, row);
   hold = released_now(editing, hold, std::move(release), own);
   co_return co_await publish_one(editing, std::move(hold));
 }
@@ -122,18 +143,14 @@ Task<Result<void>> release_holds(const Editing& editing, std::string folder, cor
   co_return Result<void>();
 }
 
-Task<Result<std::vector<FileSong>>> active_holds_of(const Editing& editing, std::string folder) {
-  std::vector<FileSong> files;
+Task<Result<void>> visit_holds_of(const Editing& editing, std::string folder, HoldVisitor visit) {
   auto query = RowQuery::of(RowQuery::By::kFolderHolds, core::sha256(folder), kMergedMax);
   for (bool more = true; more; query.offset += query.limit) {
     KADENZA_CO_TRY(const auto holds, co_await editing.rows.find(query));
     more = holds.size() == query.limit;
-    for (const Song& hold : holds) {
-      if (core::is_active_hold(hold) && !hold.missing)
-        files.push_back({core::Hold::of(hold)->song, hold.audio, hold.size});
-    }
+    for (const Song& hold : holds) visit({core::Hold::of(hold)->song, hold.audio, hold.size}, hold);
   }
-  co_return files;
+  co_return Result<void>();
 }
 
 }  // namespace kadenza::services::library

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "services/library/editing/editing.hpp"
 #include "services/library/referenced_songs.hpp"
@@ -15,10 +14,11 @@ namespace kadenza::services::library {
 core::Task<core::Result<void>> take_hold(const Editing& editing, std::string folder, FolderFile file,
                                          FileSong song, core::Deadline deadline);
 core::Task<core::Result<bool>> hold_stored_file(const Editing& editing, std::string folder, FileSong song);
+core::Task<core::Result<void>> keep_hold(const Editing& editing, std::string folder, FileSong song);
 core::Task<core::Result<void>> release_hold(const Editing& editing, std::string folder, FileSong song,
                                             core::Release release, bool own);
 core::Task<core::Result<void>> release_holds(const Editing& editing, std::string folder,
                                              core::Release release, bool own);
-core::Task<core::Result<std::vector<FileSong>>> active_holds_of(const Editing& editing, std::string folder);
+core::Task<core::Result<void>> visit_holds_of(const Editing& editing, std::string folder, HoldVisitor visit);
 
 }  // namespace kadenza::services::library

@@ -86,7 +86,7 @@ Task<Result<Trashed>> find_trashed(const Editing& editing, core::SongId id) {
 
 /// Returns the bytes that this frees: none while the file is kept for another reason.
 Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, core::Principal by,
-                                       core::Deadline deadline) {
+                                       core::Deadline deadline, bool force) {
   KADENZA_CO_TRY(auto found, co_await find_trashed(editing, id));
   if (found.entry.foreign) {
     co_return core::fail(
@@ -112,8 +112,10 @@ Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, 
     if (!listed) rows.push_back(other);
   }
   for (const Song& row : rows) {
-    KADENZA_CO_TRY(const bool marked, co_await mark_expired(editing, row, deadline));
-    if (!marked && row.id == id) co_return not_in_trash();
+    const auto marked = co_await mark_expired(editing, row, deadline, force && row.id == id);
+    if (row.id != id && (marked || marked.error().code == Errc::kConflict)) continue;
+    if (!marked) co_return std::unexpected(marked.error());
+    if (!*marked) co_return not_in_trash();
   }
   for (const Song& row : rows) (void)co_await free_expired(editing, row.id);  // or else the next pass does
   KADENZA_CO_TRY(const auto after, co_await rows_with_audio(editing, found.row.audio));
@@ -212,14 +214,14 @@ Task<Result<Song>> LibraryTrash::restore(core::SongId id, core::Principal by, co
 }
 
 Task<Result<core::Trash::Emptied>> LibraryTrash::empty(std::vector<core::SongId> ids, core::Principal by,
-                                                       core::Deadline deadline) {
+                                                       core::Deadline deadline, bool force) {
   KADENZA_CO_TRY_VOID(check_admin(by));
   KADENZA_CO_TRY_VOID(check_expiry());
   Emptied emptied;
   std::optional<core::Message> unreachable;  // every further entry would wait for the same timeout
   for (const auto& id : ids) {
     Result<std::uint64_t> bytes = core::fail(Errc::kCancelled);
-    if (!unreachable) bytes = co_await expire_now(*editing_, id, by, deadline);
+    if (!unreachable) bytes = co_await expire_now(*editing_, id, by, deadline, force);
     if (bytes) {
       ++emptied.files;
       emptied.bytes += *bytes;

@@ -24,7 +24,7 @@ class LibraryTrash final : public core::Trash {
   core::Task<core::Result<core::Song>> restore(core::SongId id, core::Principal by,
                                                core::Deadline deadline) override;
   core::Task<core::Result<Emptied>> empty(std::vector<core::SongId> ids, core::Principal by,
-                                          core::Deadline deadline) override;
+                                          core::Deadline deadline, bool force) override;
 
   core::Task<core::Result<std::vector<core::Alternate>>> alternates(core::SongId song,
                                                                     core::Deadline deadline) override;

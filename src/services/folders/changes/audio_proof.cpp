@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/changes/audio_proof.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/planted_bugs.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/scan_progress.hpp"
+
+namespace kadenza::services::folders {
+
+using core::Result;
+using core::Task;
+using rules::ingest::AudioCheck;
+using rules::ingest::KnownFile;
+
+namespace {
+
+bool have_same_streams(const KnownFile& a, const KnownFile& b) {
+  const auto is_same = [](const core::FileIdentity& one, const core::FileIdentity& other) {
+    return one.stream != core::Digest{} && one.stream == other.stream;
+  };
+  return !a.songs.empty() && is_cue_image(a) == is_cue_image(b) &&
+         std::ranges::equal(a.songs, b.songs, is_same);
+}
+
+}  // namespace
+
+bool state_same_audio(const KnownFile& a, const KnownFile& b) {
+  return have_same_streams(a, b) && !is_cue_image(a) && is_only_stated(a.songs.front().stream);
+}
+
+bool has_audio_of(const KnownFile& later, const KnownFile& earlier) {
+  const auto now = held_file(later), before = held_file(earlier);
+  if (!now || !before) return false;
+  if (now->audio == before->audio || core::planted(core::PlantedBug::kChangeTakenForRetag)) return true;
+  const bool have_packets = later.audio.packets != core::Digest{} && earlier.audio.packets != core::Digest{};
+  if (have_packets && later.audio.packets == earlier.audio.packets) return true;
+  if (state_same_audio(later, earlier)) return later.audio.state == AudioCheck::State::kDecoded;
+  // An entry of 0.6.0 has only these hashes: of its packets, or of the tracks that were decoded from an
+  // image.
+  return !have_packets && have_same_streams(later, earlier);
+}
+
+Task<Result<AudioCheck>> check_audio(const Context& context, library::ReferencedFile& opened, bool decode) {
+  AudioCheck check{AudioCheck::State::kRead};
+  const auto packets = co_await opened.hash_packets(context.clock.now() + kFileTimeout);
+  if (!packets && !is_about_the_file(packets.error())) co_return std::unexpected(packets.error());
+  if (!packets && packets.error().code == core::Errc::kDamagedMedia)
+    check.state = AudioCheck::State::kCorrupt;
+  if (!packets) co_return check;
+  check.packets = packets->hash;
+  if (!decode && !packets->has_bad_checksum) co_return check;
+  const auto decoded = co_await opened.verify_audio(context.clock.now() + kFileTimeout);
+  if (!decoded && !is_lasting(decoded.error())) co_return std::unexpected(decoded.error());
+  check.state = decoded ? AudioCheck::State::kDecoded : AudioCheck::State::kCorrupt;
+  co_return check;
+}
+
+Task<Result<AudioCheck>> check_listed_audio(FolderState& folder, std::string path, core::Digest hash,
+                                            bool decode) {
+  const Context& context = folder.context;
+  KADENZA_CO_TRY(const auto opened,
+                 co_await context.referenced_songs.open(folder.file(path), folder.settings.owner,
+                                                        context.clock.now() + kFileTimeout));
+  if (opened->audio() != hash) co_return core::fail(core::Errc::kConflict);
+  co_return co_await check_audio(context, *opened, decode);
+}
+
+void note_audio_check(FolderState& folder, const std::string& path, const core::Digest& hash,
+                      const AudioCheck& check) {
+  const KnownFile* listed = folder.list->known().find(path);
+  if (listed == nullptr || held_file(*listed).value_or(library::FileSong()).audio != hash) return;
+  KnownFile entry = *listed;
+  entry.audio = check;
+  folder.list->put(path, std::move(entry));
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/changes/originals.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "core/holds.hpp"
+#include "core/log.hpp"
+#include "core/planted_bugs.hpp"
+#include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/audio_proof.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/disc_images.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/folders/held_files.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Result;
+using core::Task;
+using file_lists::Version;
+using rules::ingest::KnownFile;
+using Proof = core::Release::Proof;
+
+/// Moves one of the files of `old` to the trash, unless an entry other than `own_key` needs its hold.
+Task<Result<void>> release_version(FolderState& folder, const Version& old, library::FileSong file,
+                                   std::string successor, Proof proof, std::string own_key) {
+  const auto& known = folder.list->known();
+  if (is_listed_elsewhere(known, own_key, file) && !core::planted(core::PlantedBug::kSharedHoldReleased))
+    co_return Result<void>();
+  core::Release release{.cause = core::Release::Cause::kOverwritten,
+                        .by = folder.settings.owner,
+                        .host = folder.context.node,
+                        .modified_ns = old.file.stamp.modified_ns,
+                        .path = std::string(path_of_key(old.path)),
+                        .proof = proof};
+  const KnownFile* entry = known.find(successor);
+  if (const auto next = entry != nullptr ? held_file(*entry) : std::nullopt)
+    release.successor = hold_id(folder, *next);
+  co_return co_await folder.context.referenced_songs.release(folder.settings.id, file, std::move(release));
+}
+
+/// The release comes first: after a crash between the two, the review drops the entry.
+Task<Result<void>> end_original(FolderState& folder, const Version& original, std::string successor,
+                                Proof proof) {
+  if (folder.list->known().find(original.path) == nullptr) co_return Result<void>();
+  const auto held = *held_file(original.file);
+  KADENZA_CO_TRY_VOID(
+      co_await release_version(folder, original, held, std::move(successor), proof, original.path));
+  folder.list->erase(original.path);
+  co_return Result<void>();
+}
+
+/// By their keys.
+std::vector<Version> all_originals(const rules::ingest::KnownFiles& known) {
+  std::vector<Version> originals;
+  for (const auto& [key, file] : known.files()) {
+    if (is_original(key) && held_file(file)) originals.push_back({key, file});
+  }
+  return originals;
+}
+
+/// The first of `keys` whose entry has the audio of `file`. Decodes a FLAC that only claims to.
+Task<std::optional<std::string>> first_with_audio(FolderState& folder, std::vector<std::string> keys,
+                                                  const KnownFile& file) {
+  for (const std::string& key : keys) {
+    const KnownFile* entry = folder.list->known().find(key);
+    if (entry == nullptr) continue;
+    if (!has_audio_of(*entry, file) && state_same_audio(*entry, file) && !entry->deleted && !entry->suspect &&
+        entry->audio.state != rules::ingest::AudioCheck::State::kCorrupt) {
+      const auto hash = entry->songs.front().file;
+      const auto check = co_await check_listed_audio(folder, key, hash, true);
+      if (check) note_audio_check(folder, key, hash, *check);
+      entry = folder.list->known().find(key);
+    }
+    if (entry != nullptr && has_audio_of(*entry, file)) co_return key;
+  }
+  co_return std::nullopt;
+}
+
+/// The entries that may make an original needless: its path, present files elsewhere, and later originals of
+/// its path. Another path's deleted file or original does not count, since its owner may give it up alone.
+std::vector<std::string> possible_copies(const rules::ingest::KnownFiles& known, const Version& original) {
+  const std::string path(path_of_key(original.path));
+  std::vector keys{path};
+  const auto add_present = [&](const std::vector<std::string>& others) {
+    for (const std::string& other : others) {
+      if (!known.find(other)->deleted) keys.push_back(other);
+    }
+  };
+  if (!original.file.songs.empty()) add_present(known.paths_with(original.file.songs.front().stream));
+  add_present(known.paths_of({held_file(original.file)->audio.bytes}));
+  for (const std::string& key : originals_of(known, path)) {
+    if (known.find(key)->until > original.file.until) keys.push_back(key);
+  }
+  return keys;
+}
+
+}  // namespace
+
+std::vector<std::string> originals_of(const rules::ingest::KnownFiles& known, std::string_view path) {
+  std::vector<std::string> keys;
+  for (auto at = known.files().upper_bound(path); at != known.files().end() && path_of_key(at->first) == path;
+       ++at) {
+    if (is_original(at->first) && held_file(at->second)) keys.push_back(at->first);
+  }
+  std::ranges::sort(keys, std::greater(),
+                    [&known](const std::string& key) { return known.find(key)->until; });
+  return keys;
+}
+
+Task<Result<void>> supersede(FolderState& folder, Version old, std::string successor) {
+  const std::string no_key;
+  const auto held = held_file(old.file), on_disk = file_on_disk(old.file);
+  if (!held) co_return Result<void>();
+  if (on_disk && on_disk->audio != held->audio)
+    KADENZA_CO_TRY_VOID(co_await release_version(folder, old, *on_disk, successor, Proof::kNoAudio, no_key));
+  if (old.file.songs.empty() && !has_audio_name(old.path) && !has_disc_image_name(old.path))
+    co_return co_await release_version(folder, old, *held, successor, Proof::kNoAudio, no_key);
+  std::vector keys{successor};
+  const auto proved = co_await first_with_audio(folder, std::move(keys), old.file);
+  if (proved) co_return co_await release_version(folder, old, *held, successor, Proof::kSameAudio, no_key);
+
+  old.file.deleted = true;
+  old.file.suspect.reset();
+  old.file.gap = KnownFile::Gap::kNone;
+  folder.list->put(original_key(old.path, hold_id(folder, *held)), std::move(old.file));
+  co_return co_await folder.context.referenced_songs.keep(folder.settings.id, *held);
+}
+
+Task<Result<void>> settle_originals(FolderState& folder, std::map<std::string, std::string> moved,
+                                    core::WallTime now) {
+  const auto& known = folder.list->known();
+  auto originals = all_originals(known);
+  // A file has also moved if this scan has found it elsewhere, and another file in its place.
+  for (const Version& original : originals) {
+    if (original.file.until != now) continue;
+    const auto copy = co_await first_with_audio(folder, possible_copies(known, original), original.file);
+    if (copy && !is_original(*copy) && known.find(*copy)->since == now)
+      moved.emplace(path_of_key(original.path), *copy);
+  }
+  originals = all_originals(known);
+  for (Version& original : originals) {
+    const auto to = moved.find(std::string(path_of_key(original.path)));
+    if (to == moved.end()) continue;
+    folder.list->erase(original.path);
+    original.path = original_key(to->second, hold_id(folder, *held_file(original.file)));
+  }
+  for (const Version& original : originals) folder.list->put(original.path, original.file);
+
+  for (const Version& original : originals) {
+    const auto copy = co_await first_with_audio(folder, possible_copies(known, original), original.file);
+    if (copy) {
+      KADENZA_CO_TRY_VOID(co_await end_original(folder, original, *copy, Proof::kSameAudio));
+    } else if (original.file.until == now) {
+      ++folder.counts.changed;
+      core::log::info("the audio of {} has changed",
+                      display_path(folder.absolute(std::string(path_of_key(original.path)))));
+    }
+  }
+  co_return Result<void>();
+}
+
+Task<Result<PathSet>> accept_originals(FolderState& folder, OriginalFilter matches) {
+  PathSet accepted;
+  const auto originals = all_originals(folder.list->known());
+  for (const Version& original : originals) {
+    const std::string changed(path_of_key(original.path));
+    if (!matches(changed, held_file(original.file)->audio)) continue;
+    KADENZA_CO_TRY_VOID(co_await end_original(folder, original, changed, Proof::kAccepted));
+    accepted.insert(changed);
+  }
+  co_return accepted;
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "services/folders/folder_state.hpp"
+#include "services/folders/walk.hpp"
+
+/// Decides what becomes of an overwritten version (docs/design/decisions/holds.md).
+///
+/// Overwriting a file is no consent to lose its audio. The old version goes to the trash only with a proof:
+/// it was no audio file, or another listed file has its audio. Otherwise it becomes an *original* of its
+/// path, which is then *changed*. An original has an entry of its own in the file list, under original_key(),
+/// and its hold stays active. It follows its path through renames, and ends when a proof turns up, when the
+/// owner accepts the change, or with its path in a prune or an erasure.
+///
+/// The list must be loaded, and the caller saves it. On the context's strand.
+namespace kadenza::services::folders {
+
+/// The keys of the originals of `path`, the newest first.
+std::vector<std::string> originals_of(const rules::ingest::KnownFiles& known, std::string_view path);
+
+/// Releases or keeps a version that the entry at `successor` has replaced at the time `old.file.until`.
+core::Task<core::Result<void>> supersede(FolderState& folder, file_lists::Version old, std::string successor);
+
+/// Ends a scan, which has the time `now`: moves originals along with their files, and releases those that
+/// have a proof by now. `moved` has the new path of each file that has left its old one empty.
+core::Task<core::Result<void>> settle_originals(FolderState& folder, std::map<std::string, std::string> moved,
+                                                core::WallTime now);
+
+using OriginalFilter = std::function<bool(const std::string& path, const core::Digest& hash)>;
+/// Releases the originals that match, and returns their paths.
+core::Task<core::Result<PathSet>> accept_originals(FolderState& folder, OriginalFilter matches);
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,190 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Every readable file is backed up, and an overwritten one is deleted only with proof."""
+import io
+import json
+import os
+import random
+
+import pytest
+from fixtures import collection, mp3
+from kadenza import wait_until
+from mutagen.flac import FLAC
+from retention.pool import digest, flac
+from retention.world import command, control, trash, tree, wait_for_none
+from syscall_filter import filtered
+from test_holds import album, back_up, check_restore, hashes, outlast_the_trash, played, scan, wait_equal
+from test_restricted_host import PR_SET_SECCOMP
+
+CUE_SHEET = b'PERFORMER "Ana"\nTITLE "Live"\nFILE "image.flac" WAVE\n' + b"".join(
+    b'TRACK 0%d AUDIO\nTITLE "Part %d"\nINDEX 01 00:0%d:00\n' % (n, n, 2 * n - 2) for n in (1, 2))
+
+
+def flagged(node, flag):
+    return sorted(path for path, file in node.disk.status().items() if file.get(flag))
+
+
+def with_zeros(content):
+    middle = len(content) // 2
+    return content[:middle] + bytes(4096) + content[middle + 4096:]
+
+
+def with_flipped_bit(content):
+    middle = len(content) // 2
+    return content[:middle] + bytes([content[middle] ^ 1]) + content[middle + 1:]
+
+
+def retagged(content, md5=True):
+    stream = io.BytesIO(content)
+    file = FLAC(stream)
+    file["genre"] = "Folk"
+    file.info.md5_signature *= md5
+    stream.seek(0)
+    file.save(stream)
+    return stream.getvalue()
+
+
+def long_flac(seed):
+    """A scan decodes only its first and last five seconds."""
+    return flac(seed, 14, track=seed, title=f"Long {seed}", artist="Ana")
+
+
+def empty_trash(node, *ids):
+    return json.loads(node.cli("trash", "empty", *ids, "--yes", "--json").stdout)
+
+
+@pytest.mark.timeout(600)
+def test_changed_audio_is_kept_until_it_is_repaired_or_accepted(world, tmp_path):
+    ana, ben = world.join(), world.join()
+    source = tmp_path / "source.wav"
+    collection.wav(source, 16, rate=16000)
+    good = {f"Ana/Formats/{name}.{name}": collection.convert(source, tmp_path / f"a.{name}").read_bytes()
+            for name in ("m4a", "ogg", "opus", "wav", "tta")}
+    bad = {path: with_zeros(content) for path, content in good.items()}
+    worse = "Ana/Formats/mp3.mp3"
+    for files, rate in ((good, "160k"), (bad, "32k")):
+        files[worse] = collection.convert(source, tmp_path / "a.mp3", "-b:a", rate).read_bytes()
+    back_up(ana, good)
+    back_up(ana, bad)
+    changed = flagged(ana, "changed")
+    assert worse in changed and sorted(changed + flagged(ana, "suspect")) == sorted(good)
+    assert empty_trash(ana)["files"] == 0
+    outlast_the_trash(world)
+    assert world.restored(ben, "folder", "restore", ana.disk.id, "--originals") == {
+        path: good[path] for path in changed}
+    assert command(ana, "folder", "repair")["changed"] == len(changed)
+    wait_for_none(lambda: not command(ana, "folder", "status", "--check"), "a change is no failure")
+    (status,) = control(ana, "folder.status")["folders"]
+    assert status["changed"]["bytes"] == sum(len(good[path]) for path in changed)
+
+    assert command(ana, "folder", "accept", ana.disk.root / worse)["accepted"] == 1
+    assert command(ana, "folder", "repair", ana.disk.root / "Ana/Formats/wav.wav")["repaired"] == 1
+    assert command(ana, "folder", "repair", "--changed")["repaired"] == len(changed) - 2
+    assert flagged(ana, "changed") == []
+    assert tree(ana.disk.root).items() >= (good | {worse: bad[worse]}).items()
+    wait_until(lambda: empty_trash(ana) and digest(good[worse]) not in world.stored(), "the accepted change frees it")
+
+
+@pytest.mark.timeout(600)
+def test_a_last_backup_is_deleted_only_by_name(world):
+    ana, ben = world.join(), world.join()
+    old = album("Tides", 10)
+    back_up(ana, old)
+    world.stop(ben)
+    scan(ana, album("Tides", 10, genre="Folk"))
+    ana.disk.die()
+    world.start(ben)
+    world.connect()
+    outlast_the_trash(world)
+    emptied = empty_trash(ana)
+    assert [one["message_id"] for one in emptied["skipped"]] == ["trash_kept_last_backup"] * 3
+    assert world.restored(ben, "trash", "restore", "--folder", ana.disk.id) == old
+    assert empty_trash(ana, trash(ana)[0]["id"])["files"] == 1
+
+
+@pytest.mark.timeout(600)
+def test_a_successor_that_is_corrupt_at_the_friend_is_no_backup(world):
+    ben, laptop = world.join(), world.join("--no-replicas")
+    new = random.Random(1).randbytes(300_000)
+    back_up(laptop, album("Tides", 10, tracks=1) | {"Tides/live.tta": new[:1000]})
+    back_up(laptop, {"Tides/live.tta": new})
+    command(laptop, "folder", "accept", laptop.disk.root)
+    blob = ben.blobs()[digest(new)]
+    blob.chmod(0o600)
+    blob.write_bytes(with_flipped_bit(new))
+    assert [one["message_id"] for one in empty_trash(laptop)["skipped"]] == ["trash_kept_last_backup"]
+    wait_until(lambda: empty_trash(laptop)["files"] == 1, "repair has replaced the copy", 180)
+    assert blob.read_bytes() == new
+
+
+def test_a_flacs_frames_are_checked_and_its_retag_is_no_damage(world):
+    ana, _ = world.join(), world.join()
+    corrupt = {f"{seed}.flac": with_flipped_bit(long_flac(seed)) for seed in (1, 2, 3)}
+    plain, image = retagged(long_flac(4), md5=False), flac(5, 4, track=1)
+    back_up(ana, corrupt | {"plain.flac": plain, "Live/image.flac": image, "Live/image.cue": CUE_SHEET})
+    assert flagged(ana, "corrupt") == sorted(corrupt)
+    assert "1.flac" in ana.cli("folder", "status", "--data", ana.data).stdout
+    back_up(ana, {"1.flac": retagged(corrupt["1.flac"]), "2.flac": long_flac(2),
+                  "plain.flac": with_flipped_bit(plain), "Live/image.flac": retagged(image)})
+    assert [flagged(ana, flag) for flag in ("corrupt", "suspect", "changed")] == [
+        ["1.flac", "3.flac"], ["plain.flac"], []]
+    assert collection.songs(ana)["Long 1"]["genres"] == ["Folk"]
+
+
+def test_the_folder_of_a_disabled_account_is_backed_up(world):
+    ana, ben = world.join(), world.join()
+    files = album("Tides", 10)
+    back_up(ana, files)
+    command(ana, "account", "disable", "admin")
+    files["Tides/4.mp3"] = mp3.tune(20, title="Later", artist="Ana")
+    ana.disk.write("Tides/4.mp3", files["Tides/4.mp3"])
+    (scanned,) = command(ana, "folder", "scan")["folders"]
+    assert "folder_owner_disabled" in [warning["message_id"] for warning in scanned["warnings"]]
+    wait_for_none(lambda: not command(ana, "folder", "status", "--check"), "the folder is backed up")
+    world.stop(ana)
+    check_restore(world, ben, ana, files)
+
+
+@pytest.mark.timeout(600)
+def test_files_are_backed_up_while_the_media_process_cannot_run(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, album("Tides", 10))
+    ids = {song["id"] for song in collection.songs(ana).values()}
+    ana.stop()
+    tides, live = album("Tides", 10, genre="Folk"), album("Live", 20)
+    for path, content in (tides | live).items():
+        ana.disk.write(path, content)
+    ana.command_prefix = [*filtered("seccomp:ENOSYS", f"prctl:EINVAL:0={PR_SET_SECCOMP}"), *ana.command_prefix]
+    ana.start()
+    wait_for_none(lambda: not command(ana, "folder", "status", "--check"), "the folder is backed up")
+    assert flagged(ana, "song") == [] and flagged(ana, "changed") == sorted(tides)
+    world.stop(ana)
+    check_restore(world, ben, ana, tides | live)
+
+    world.start(ana)
+    back_up(ana, {})
+    wait_equal(lambda: played(ana), sorted([hashes(tides), hashes(live)]), "the files have become songs")
+    assert ids < {song["id"] for song in collection.songs(ana).values()} and flagged(ana, "changed") == []
+
+
+@pytest.mark.full
+@pytest.mark.timeout(600, func_only=True)
+def test_an_upgrade_takes_changed_audio_out_of_the_trash(world, pre_proof_released_binary):
+    ana, ben = (world.join(binary=pre_proof_released_binary) for _ in range(2))
+    first, second = album("Tides", 10, tracks=1), album("Tides", 20, tracks=1)
+    flacs = {"good.flac": long_flac(1), "corrupt.flac": with_flipped_bit(long_flac(2)),
+             "Live/image.flac": flac(5, 4, track=1)}
+    back_up(ana, first | flacs | {"Live/image.cue": CUE_SHEET, "before.flac": long_flac(3),
+                                  "untouched.flac": with_flipped_bit(long_flac(4))})
+    back_up(ana, second | {"before.flac": retagged(long_flac(3))})
+    assert len(trash(ana)) == 2
+    world.stop(ana)
+    os.rename(ana.disk.root / "Tides", ana.disk.root / "Moved")
+    for path, content in flacs.items():
+        ana.disk.write(path, retagged(content))
+    world.upgrade(ana)
+    back_up(ana, {})
+    wait_equal(lambda: [flagged(ana, flag) for flag in ("changed", "suspect", "corrupt")],
+               [["Moved/1.mp3"], [], ["corrupt.flac", "untouched.flac"]], "only the other audio is a change")
+    outlast_the_trash(world)
+    wait_equal(lambda: trash(ben), [], "the old tags expire")
+    assert hashes(first)[0] in ben.blobs()
