@@ -73,7 +73,10 @@ std::size_t replies_needed(const cluster::Settings& settings, std::size_t member
 }
 
 bool is_minority(std::size_t online, std::size_t members, const cluster::Settings& settings) {
-  return 2 * online < std::min<std::size_t>(members, settings.candidates);
+  const auto voters = std::min<std::size_t>(members, settings.candidates);
+  // Exactly half is a minority too, since the other half may have a write quorum of its own. A pair is
+  // exempt: it has no fallback replicas, and one of its nodes is often off.
+  return voters <= 2 ? 2 * online < voters : 2 * online <= voters;
 }
 
 Proof proof_of(const ReadReplies& read, const placement::Partition& partition,

@@ -21,9 +21,11 @@ class CutOff : public ::testing::Test {
  protected:
   using Outcome = core::Result<Documents::Seen>;
 
-  static sim::LibraryOptions five_hosts() {
+  explicit CutOff(unsigned hosts = 5) : world(7, with_hosts(hosts)) {}
+
+  static sim::LibraryOptions with_hosts(unsigned hosts) {
     sim::LibraryOptions options;
-    options.hosts = 5;
+    options.hosts = hosts;
     return options;
   }
   /// The document has the field "old" on its three replicas.
@@ -63,7 +65,7 @@ class CutOff : public ::testing::Test {
     return run([&] { return documents(host).get_available(id, world.now() + 30s); });
   }
 
-  sim::LibraryWorld world{7, five_hosts()};
+  sim::LibraryWorld world;
   const core::DocumentId id = document_id("marks/0//ana");
   std::vector<sim::LibraryHost*> replicas, others;
   const Documents::Fallback async{core::Receipt(true), {}};
@@ -119,6 +121,33 @@ TEST_F(CutOff, TwoFallbackReplicasCannotSayNotFound) {
               core::Errc::kUnavailable);
     EXPECT_EQ(edit(entry, needs_the_field, async).error().code, core::Errc::kUnavailable);
     EXPECT_FALSE(holds(entry));
+  }
+}
+
+class EvenSplit : public CutOff {
+ protected:
+  EvenSplit() : CutOff(4) {}
+};
+
+TEST_F(EvenSplit, BothHalvesWriteAndNeitherReadsCompletelyUntilItHeals) {
+  for (const auto* host : {replicas[2], others[0]}) world.network().set_group(host->address, 1);
+  world.network().cut(0, 1);
+  world.network().cut(1, 0);
+  ASSERT_TRUE(put(*others[0], "right", {}));
+  ASSERT_TRUE(put(*replicas[0], "left", {}));
+  world.run_for(2min);  // until each node has missed the other two
+  for (auto& host : world.hosts()) {
+    const auto known = available(host).value();
+    EXPECT_FALSE(known.complete || known.partial || documents(host).has_quorum());
+    EXPECT_EQ(known.document.fields.entries().size(), 2U);
+  }
+
+  world.network().heal();
+  world.run_for(10min);
+  for (auto& host : world.hosts()) {
+    const auto known = available(host).value();
+    EXPECT_TRUE(known.complete && documents(host).has_quorum());
+    EXPECT_EQ(known.document.fields.entries().size(), 3U);
   }
 }
 

@@ -96,6 +96,28 @@ TEST(ReadProof, AMinorityProvesNothingEvenIfItHasTheReplicas) {
   EXPECT_EQ(proof("fffee", true), Proof::kNone);
 }
 
+TEST(ReadProof, NeitherHalfOfAnEvenSplitProvesAnything) {
+  for (const bool past_grace : {false, true}) {
+    for (const auto* half : {"ccss", "sscc", "eess", "ccff", "ffce", "cccsss", "ssscce"}) {
+      EXPECT_EQ(proof(half, past_grace), Proof::kLastKnown) << half;
+      EXPECT_EQ(proof(half, past_grace, {.write_quorum = 1}), Proof::kLastKnown) << half;
+    }
+  }
+  EXPECT_EQ(proof("ccse"), Proof::kComplete);
+  EXPECT_EQ(proof("ccssee"), Proof::kComplete);
+}
+
+TEST(ReadProof, HalfIsEnoughIfTheOtherHalfHasNoWriteQuorum) {
+  EXPECT_EQ(proof("ccss", false, {.write_quorum = 3}), Proof::kComplete);
+}
+
+TEST(ReadProof, APairStaysAvailableWithOneNodeOff) {
+  for (const auto* pair : {"cs", "sc", "cf", "fe"}) {
+    EXPECT_EQ(proof(pair), Proof::kComplete) << pair;
+    EXPECT_EQ(proof(pair, false, {.write_quorum = 1}), Proof::kComplete) << pair;
+  }
+}
+
 TEST(ReadProof, EmptyFallbackReplicasProveNothingEvenInAMajority) {
   EXPECT_EQ(proof("fffeeee", true), Proof::kNone);
   EXPECT_EQ(proof("sseee"), Proof::kLastKnown);
