@@ -9,4 +9,4 @@ kadenza_library(kadenza_services_folders
           changes/audio_proof.cpp changes/originals.cpp changes/review.cpp
   LINK kadenza_core kadenza_rules_ingest kadenza_rules_ingest_library kadenza_rules_scanning kadenza_services_catalogue kadenza_services_file_lists
        kadenza_services_listeners Boost::json fmt)
-target_sources(kadenza_services_folders PRIVATE access_advice.cpp)
+target_sources(kadenza_services_folders PRIVATE access_advice.cpp successors.cpp)

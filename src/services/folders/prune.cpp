@@ -38,6 +38,46 @@ core::Task<core::Result<void>> release_files(const Context& context, std::string
   co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
 }
 
+void warn_song_stays(Pruned& pruned, const core::Song& song, const core::Message& why) {
+  if (pruned.warnings.size() < kPruneWarningsMax)
+    pruned.warnings.push_back(core::message("folder_prune_failed", "“{}” stays: {}", song.tags.title, why));
+}
+
+/// Reports in `pruned`, and returns the songs that could not be removed.
+core::Task<core::Result<std::set<core::SongId>>> remove_pruned_songs(const Context& context,
+                                                                     SharedFileList& list,
+                                                                     const PruneRequest& request,
+                                                                     std::vector<core::Song> songs,
+                                                                     Pruned& pruned) {
+  // Uses come first, because removing a song hides its playlist entries.
+  KADENZA_CO_TRY(const auto successors, co_await find_successors(context, list->known(), songs));
+  std::set<core::SongId> without_successor, refused;
+  for (const core::Song& song : songs) {
+    if (!successors.songs.contains(song.id)) without_successor.insert(song.id);
+  }
+  KADENZA_CO_TRY(pruned.in_use, co_await uses_of(context, std::move(without_successor)));
+  if (!request.dry_run) KADENZA_CO_TRY_VOID(co_await transfer_uses(context, successors));
+
+  listeners::IndexedJob remove_one = [&](std::size_t index) -> core::Task<core::Result<void>> {
+    core::Song& song = songs[index];
+    if (!request.dry_run) {
+      core::Correction removal{song.id, core::Correction::Remove{.with_alternates = false}, request.owner};
+      const auto removed = co_await context.library.editor()->correct(std::move(removal), context.deadline());
+      if (!removed && removed.error().code != core::Errc::kNotFound) {
+        refused.insert(song.id);
+        warn_song_stays(pruned, song, removed.error().detail);
+        co_return core::Result<void>();
+      }
+    }
+    ++pruned.removed;
+    if (pruned.songs.size() < kPrunedSongsListedMax) pruned.songs.push_back(std::move(song));
+    co_return core::Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(remove_one)));
+  std::erase_if(pruned.in_use, [&refused](const SongUse& use) { return refused.contains(use.song.id); });
+  co_return refused;
+}
+
 }  // namespace
 
 core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,
@@ -77,15 +117,9 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
 
   Pruned pruned;
   if (!request.dry_run) KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
-  std::set<core::SongId> candidates, seen, kept, gone;
-  for (const library::FileSong& song : songs) candidates.insert(song.id);
-  // Count uses first, because removing a song hides its playlist entries.
-  KADENZA_CO_TRY(pruned.in_use, co_await uses_of(context, std::move(candidates)));
-  const auto keep = [&](const core::Song& song, const core::Message& why) {
-    if (pruned.warnings.size() < kPruneWarningsMax)
-      pruned.warnings.push_back(core::message("folder_prune_failed", "“{}” stays: {}", song.tags.title, why));
-  };
-  listeners::IndexedJob prune = [&](std::size_t index) -> core::Task<core::Result<void>> {
+  std::set<core::SongId> seen, kept;
+  std::vector<core::Song> leaving;
+  listeners::IndexedJob decide = [&](std::size_t index) -> core::Task<core::Result<void>> {
     const auto& state = backup.songs[index];
     const auto id = songs[index].id;
     if (state.removed || !state.exact || !seen.insert(id).second) co_return core::Result<void>();
@@ -103,31 +137,24 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     }
     // The folder's account may be an admin, who could remove what a friend has uploaded.
     if (!is_lost && !song->owner.empty() && song->owner != core::owner_key(request.owner)) {
-      keep(*song,
-           core::message("folder_prune_not_owned", "another account added it. Remove it in the player."));
+      warn_song_stays(
+          pruned, *song,
+          core::message("folder_prune_not_owned", "another account added it. Remove it in the player."));
       co_return core::Result<void>();
     }
     if (!is_lost && !library::is_scanned_track(*song) && !core::as_stored(*song).source) {
-      keep(*song, core::message("folder_prune_uploaded",
-                                "it may also have been uploaded. Remove it in the player."));
+      warn_song_stays(
+          pruned, *song,
+          core::message("folder_prune_uploaded", "it may also have been uploaded. Remove it in the player."));
       co_return core::Result<void>();
     }
-    if (!request.dry_run) {
-      core::Correction removal{id, core::Correction::Remove{.with_alternates = false}, request.owner};
-      const auto removed = co_await context.library.editor()->correct(std::move(removal), context.deadline());
-      if (!removed && removed.error().code != core::Errc::kNotFound) {
-        kept.insert(id);
-        keep(*song, removed.error().detail);
-        co_return core::Result<void>();
-      }
-    }
-    ++pruned.removed;
-    gone.insert(id);
-    if (pruned.songs.size() < kPrunedSongsListedMax) pruned.songs.push_back(std::move(*song));
+    leaving.push_back(std::move(*song));
     co_return core::Result<void>();
   };
-  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(prune)));
-  std::erase_if(pruned.in_use, [&gone](const SongUse& use) { return !gone.contains(use.song.id); });
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(decide)));
+  KADENZA_CO_TRY(auto refused,
+                 co_await remove_pruned_songs(context, list, request, std::move(leaving), pruned));
+  kept.merge(refused);
 
   std::vector<DroppedFile> dropped;
   for (std::size_t i = 0; i < paths.size(); ++i) {

@@ -28,13 +28,14 @@ struct Pruned {
   std::uint64_t removed = 0, kept = 0;  ///< songs
   std::uint64_t released = 0;           ///< files with a copy that went to the trash
   std::vector<core::Song> songs;        ///< the first 1,000 of the removed ones
-  std::vector<SongUse> in_use;          ///< the removed ones with stars or playlist entries
+  std::vector<SongUse> in_use;          ///< the removed ones with stars or playlist entries and no successor
   std::vector<core::Message> warnings;
 };
 
 /// Takes deleted files off the list, releases their holds and removes their songs. Without `with_copies`,
 /// only if every node says that it has no copy. A song stays if a present file has it or it plays another
 /// file, and with a copy also if it was uploaded or is not the owner's. Its alternates are never released.
+/// Personal data moves to the songs' successors first; if that fails, nothing is removed.
 core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
                                             PruneRequest request);
 

@@ -9,6 +9,7 @@
 
 #include "core/amendments.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/listeners/play_transfer.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -17,13 +18,15 @@ using core::Result;
 using core::Task;
 using rules::ingest::KnownFile;
 
-using Heirs = std::map<core::SongId, core::SongId>;
-
-std::vector<core::Principal> enabled_users(const Context& context) {
+/// Accounts::principal_of() would leave out disabled users, who expect their data when they return.
+std::vector<core::Principal> all_users(const Context& context) {
   std::vector<core::Principal> users;
   for (const std::string& key : context.users()) {
-    if (auto user = context.accounts.principal_of(key))
-      users.emplace_back(std::move(*user)).receipt = core::Receipt(true);
+    core::Principal& user = users.emplace_back();
+    user.user = core::account_name_of(key);
+    user.account_id = key.substr(std::min(user.user.size() + 1, key.size()));
+    user = context.accounts.principal_of(key).value_or(user);
+    user.receipt = core::Receipt(true);
   }
   return users;
 }
@@ -47,19 +50,22 @@ std::optional<core::SongId> heir_of(const rules::ingest::KnownFiles& known, cons
   return newest == &original ? std::nullopt : std::optional(newest->songs.front().song);
 }
 
-Task<Result<void>> pass_marks(const Context& context, core::Principal user, const Heirs& heirs) {
-  KADENZA_CO_TRY(const auto notes,
-                 co_await context.listeners.current_annotations(user, false, context.deadline()));
+Task<Result<void>> pass_marks(const Context& context, core::Principal user, const core::Annotations& notes,
+                              const Successors& successors) {
   std::vector<core::Mark> given, taken;
-  for (const auto& [from, to] : heirs) {
-    const auto old = notes->of(core::ItemRef::of(from));
-    const auto heir = core::ItemRef::of(to);
-    if (old.rating > 0 && notes->of(heir).rating == 0)
-      given.push_back({heir, std::nullopt, old.rating, std::nullopt});
-    if (!old.starred) continue;
-    given.push_back({heir, true, std::nullopt, old.starred});
-    taken.push_back({core::ItemRef::of(from), false, std::nullopt, std::nullopt});
+  const auto give = [&](const core::ItemRef& from, const core::ItemRef& to) {
+    const auto old = notes.of(from);
+    if (old.rating > 0 && notes.of(to).rating == 0)
+      given.push_back({to, std::nullopt, old.rating, std::nullopt});
+    if (old.starred) given.push_back({to, true, std::nullopt, old.starred});
+  };
+  for (const auto& [from, to] : successors.songs) {
+    const auto song = core::ItemRef::of(from);
+    give(song, core::ItemRef::of(to));
+    if (notes.of(song).starred) taken.push_back({song, false, std::nullopt, std::nullopt});
   }
+  // An album keeps its own star, since some of its songs may stay.
+  for (const auto& [from, to] : successors.albums) give(core::ItemRef::of(from), core::ItemRef::of(to));
   if (!given.empty())
     KADENZA_CO_TRY_VOID(co_await context.listeners.mark(user, std::move(given), context.deadline()));
   if (!taken.empty())
@@ -68,14 +74,16 @@ Task<Result<void>> pass_marks(const Context& context, core::Principal user, cons
 }
 
 /// Replaces playlist entries one at a time, to preserve concurrent edits and the entries of removed songs.
-Task<Result<void>> pass_entries(const Context& context, core::Principal user, const Heirs& heirs) {
+Task<Result<void>> pass_entries(const Context& context, core::Principal user, const Successors& successors) {
   KADENZA_CO_TRY(const auto playlists, co_await own_playlists(context, user));
   for (const core::PlaylistInfo& info : playlists) {
     KADENZA_CO_TRY(const auto playlist,
                    co_await context.listeners.playlist(user, info.id, context.deadline()));
+    // Another node may have replaced the entries of a stale playlist already.
+    if (user.receipt.stale()) break;
     for (std::size_t i = 0; i < playlist.entries.size(); ++i) {
-      const auto heir = heirs.find(playlist.entries[i].song.id);
-      if (heir == heirs.end()) continue;
+      const auto heir = successors.songs.find(playlist.entries[i].song.id);
+      if (heir == successors.songs.end()) continue;
       core::PlaylistEdit edit;
       edit.remove_entries.push_back(playlist.entries[i].id);
       edit.add.push_back(heir->second);
@@ -84,6 +92,7 @@ Task<Result<void>> pass_entries(const Context& context, core::Principal user, co
           co_await context.listeners.edit_playlist(user, info.id, std::move(edit), context.deadline()));
     }
   }
+  if (user.receipt.stale()) co_return listeners::unproven();
   co_return Result<void>();
 }
 
@@ -91,7 +100,7 @@ Task<Result<void>> pass_entries(const Context& context, core::Principal user, co
 
 Task<Result<std::vector<SongUse>>> uses_of(const Context& context, std::set<core::SongId> songs) {
   std::map<core::SongId, SongUse> by_id;
-  const auto users = songs.empty() ? std::vector<core::Principal>() : enabled_users(context);
+  const auto users = songs.empty() ? std::vector<core::Principal>() : all_users(context);
   for (const core::Principal& user : users) {
     KADENZA_CO_TRY(const auto notes,
                    co_await context.listeners.current_annotations(user, false, context.deadline()));
@@ -135,9 +144,25 @@ Task<Result<std::set<core::SongId>>> songs_of_folders(const Context& context, st
   co_return songs;
 }
 
+Task<Result<void>> transfer_uses(const Context& context, const Successors& successors) {
+  if (successors.songs.empty()) co_return Result<void>();
+  const listeners::PlayStorage storage{context.listeners, context.documents, context.library, context.clock};
+  const auto users = all_users(context);
+  for (const core::Principal& user : users) {
+    KADENZA_CO_TRY(const auto notes,
+                   co_await context.listeners.current_annotations(user, true, context.deadline()));
+    KADENZA_CO_TRY_VOID(co_await pass_marks(context, user, *notes, successors));
+    KADENZA_CO_TRY_VOID(
+        co_await listeners::transfer_plays(storage, user, *notes, successors.songs, context.deadline()));
+    KADENZA_CO_TRY_VOID(co_await pass_entries(context, user, successors));
+  }
+  co_return Result<void>();
+}
+
 Task<Result<void>> follow_copies(const Context& context, SharedFileList& list,
                                  std::vector<std::string> deleted) {
-  Heirs heirs;
+  Successors successors;
+  auto& heirs = successors.songs;
   for (const std::string& path : deleted) {
     const KnownFile* file = list->known().find(path);
     const auto heir = file != nullptr && !file->songs.empty() ? heir_of(list->known(), *file) : std::nullopt;
@@ -153,12 +178,7 @@ Task<Result<void>> follow_copies(const Context& context, SharedFileList& list,
   std::set<std::string> own{list->id()};
   KADENZA_CO_TRY(const auto elsewhere, co_await songs_of_folders(context, std::move(own), false));
   std::erase_if(heirs, [&elsewhere](const auto& heir) { return elsewhere.contains(heir.first); });
-  const auto users = enabled_users(context);
-  for (const core::Principal& user : users) {
-    KADENZA_CO_TRY_VOID(co_await pass_marks(context, user, heirs));
-    KADENZA_CO_TRY_VOID(co_await pass_entries(context, user, heirs));
-  }
-  co_return Result<void>();
+  co_return co_await transfer_uses(context, successors);
 }
 
 }  // namespace kadenza::services::folders

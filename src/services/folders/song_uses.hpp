@@ -7,10 +7,11 @@
 #include <vector>
 
 #include "services/folders/folder_state.hpp"
+#include "services/folders/successors.hpp"
 
 /// Finds the stars, playlist entries and other folders that depend on a folder's songs. A prune uses this to
-/// keep or report songs that are in use, and a scan to transfer personal data after a move. It reads the data
-/// of all users. Runs on the context's strand.
+/// keep or report songs that are in use, and to transfer personal data, as a scan does after a move. It
+/// covers all users, also disabled ones. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 struct SongUse {
@@ -26,9 +27,14 @@ core::Task<core::Result<std::set<core::SongId>>> songs_of_folders(const Context&
                                                                   std::set<std::string> ignored,
                                                                   bool with_deleted);
 
+/// Moves everybody's stars, plays and playlist entries to the successors, and copies ratings that those lack.
+/// Call it before the songs are removed. kUnavailable if a user's data cannot be read completely. After a
+/// failure some may have moved; repeating the call counts nothing twice.
+core::Task<core::Result<void>> transfer_uses(const Context& context, const Successors& successors);
+
 /// A copy that is tagged for another album becomes a song of its own. If its original is deleted later, it
-/// was a move after all, so everybody's stars, ratings and playlist entries pass to the copy. Not if the
-/// original song was uploaded or has another file. `deleted` are paths of the loaded list. May be repeated.
+/// was a move after all, so its uses are transferred to the copy. Not if the original song was uploaded or
+/// has another file. `deleted` are paths of the loaded list. May be repeated.
 core::Task<core::Result<void>> follow_copies(const Context& context, SharedFileList& list,
                                              std::vector<std::string> deleted);
 

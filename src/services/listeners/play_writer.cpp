@@ -26,15 +26,18 @@ struct PlayWriter::Month {
   /// Takes from `pending` what belongs in this segment, and declines if that is nothing.
   core::Result<void> store_in(Document& document, const NextStamp& next, bool segmented) {
     const auto& fields = document.fields.entries();
-    const auto size = fields.size();
+    const auto size = count_fields(document);
     if (!segmented || size < kSegmentPlays) {
       for (const auto& play : std::exchange(pending, {})) document.fields.put(play_field(play), {}, next());
-      if (fields.size() == size || before + fields.size() <= core::kPlaysPerMonthMax) return {};
+      const auto grown = count_fields(document);
+      if (grown == size || before + grown <= core::kPlaysPerMonthMax) return {};
       return over_limit(core::kPlaysPerMonthMax, "plays per user and month");
     }
     std::vector<core::WallTime> times;
     times.reserve(size);
-    for (const auto& field : fields) times.push_back(time_from(field.first));
+    for (const auto& field : fields) {
+      if (field.second.value) times.push_back(time_from(field.first));
+    }
     full = std::make_shared<const std::vector<core::WallTime>>(std::move(times));
     // A play that is here is written again: the first attempt may have missed the quorum or the head.
     const auto is_here = [&](const core::Play& play) { return fields.contains(play_field(play)); };

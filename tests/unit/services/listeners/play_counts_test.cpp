@@ -17,6 +17,7 @@
 #include "core/spawn.hpp"
 #include "services/documents/edit.hpp"
 #include "services/listeners/erased_accounts.hpp"
+#include "services/listeners/play_transfer.hpp"
 #include "services/listeners/stored_listeners.hpp"
 #include "support/fake_library.hpp"
 
@@ -49,6 +50,8 @@ class PlayCounts : public ::testing::Test {
       co_return found;
     }
     core::Task<core::Result<Document>> edit(std::string name, Change change, core::Deadline) override {
+      if (edits_left == 0) co_return core::fail(core::Errc::kUnavailable);
+      --edits_left;
       auto document = copies[name];
       fields_read += document.fields.entries().size();
       KADENZA_CO_TRY_VOID(documents::apply_edit(document, change, writer, kNow));
@@ -57,6 +60,7 @@ class PlayCounts : public ::testing::Test {
 
     std::map<std::string, Document> copies;
     std::size_t fields_read = 0;
+    std::size_t edits_left = SIZE_MAX;
     core::FeatureLevel level = core::kImportedHistory;
     crdt::Writer writer;
     core::SeededRandom random;
@@ -200,6 +204,49 @@ TEST_F(PlayCounts, ErasingAnAccountCoversSegmentsAndBaseCounts) {
     EXPECT_TRUE(erased.owns(documents::document_id(name), document)) << name;
     EXPECT_FALSE(unrelated.owns(documents::document_id(name), document)) << name;
   }
+}
+
+class PlayTransfer : public PlayCounts {
+ protected:
+  core::Result<void> transfer(Replica& node) {
+    const auto current = complete(node.listeners.current_annotations(ana, true, kNoDeadline)).value();
+    const std::map<core::SongId, core::SongId> successors{{song, heir}};
+    return complete(
+        transfer_plays({node.listeners, node, library, clock}, ana, *current, successors, kNoDeadline));
+  }
+
+  const core::SongId heir = library.add("Heir", {});
+};
+
+TEST_F(PlayTransfer, CountsEachPlayOnceWhereverItIsInterruptedAndWhoeverRepeatsIt) {
+  ASSERT_TRUE(play(one, many_plays(500, 1h)));
+  ASSERT_TRUE(play(one, {{song, kNow}, {song, kNow - 2400h}, {heir, kNow - 1s}}));
+  ASSERT_TRUE(add_counts(one, {{song, 42, 2}}));
+  const auto before = one.copies;
+  bool finished = false;
+  for (std::size_t edits = 0; !finished && edits < 20; ++edits) {
+    one.copies = other.copies = before;
+    clock.instant += 1min;
+    one.edits_left = edits;
+    finished = transfer(one).has_value();
+    one.edits_left = SIZE_MAX;
+    ASSERT_TRUE(transfer(one));
+    clock.instant += 1min;
+    EXPECT_EQ(seen(one)->of(core::ItemRef::of(heir)).plays, 543U) << edits;
+    ASSERT_TRUE(transfer(other));
+    synchronise();
+    EXPECT_EQ(seen(one)->of(core::ItemRef::of(heir)).plays, 543U) << edits;
+    EXPECT_EQ(seen(one)->of(item).plays, 0U) << edits;
+    EXPECT_EQ(seen(one)->play_count(), 503U) << edits;
+  }
+  EXPECT_TRUE(finished);
+}
+
+TEST_F(PlayTransfer, UsesNoneOfAMonthsLimit) {
+  ASSERT_TRUE(play(one, many_plays(static_cast<int>(core::kPlaysPerMonthMax) - 1, 1h)));
+  ASSERT_TRUE(transfer(one));
+  EXPECT_TRUE(play(one, {{heir, kNow}}));
+  EXPECT_FALSE(play(one, {{heir, kNow - 1s}}));
 }
 
 }  // namespace
