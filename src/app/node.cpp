@@ -72,6 +72,9 @@ constexpr std::size_t kFolderThreads = 4;
 
 /// How long a node that joins others waits for them before it says that it is ready to serve what it has.
 constexpr auto kJoinPatience = std::chrono::seconds(5);
+/// A node that cannot load its documents in this time starts all the same, and plays music meanwhile.
+constexpr auto kDocumentLoadTimeout = std::chrono::seconds(10);
+constexpr auto kDocumentLoadPoll = std::chrono::milliseconds(2);
 
 /// kadenza-media is installed beside kadenza.
 std::filesystem::path media_program() {
@@ -163,6 +166,7 @@ struct Node::Parts {
   Result<void> open_https(const interface::ServeOptions& options);
   Result<void> start_control(const interface::ServeOptions& options);
   Result<void> start_http(const interface::ServeOptions& options);
+  core::Task<void> await_documents();
   core::Task<void> ready_when_joined();
   services::accounts::PasswordAccounts& accounts();
   std::vector<std::string> urls() const;
@@ -349,7 +353,15 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   open_personal_data();
   KADENZA_TRY_VOID(cluster->start());
   music->start();
+  wait_for(await_documents());
   return {};
+}
+
+/// Until they are loaded, a lone node fails every read of a playlist or a file list.
+core::Task<void> Node::Parts::await_documents() {
+  const auto deadline = clock.now() + kDocumentLoadTimeout;
+  while (!music->document_copies().is_current() && clock.now() < deadline)
+    co_await timers.sleep_until(clock.now() + kDocumentLoadPoll);
 }
 
 Result<void> Node::Parts::check_writable() {
