@@ -50,8 +50,11 @@ void UploadReport::add(const std::string& path, const core::Result<middleware::U
   ++counts_[outcome];
   ++total_;
   if (outcome == kAlreadyThere && !answer->differences.empty()) ++differing_;
-  if (answer && outcome != kAlreadyThere) {
-    for (const core::Message& warning : answer->warnings) warn(path, warning);
+  if (answer) {
+    // The first upload has shown the tag reader's warnings.
+    for (const core::Message& warning : answer->warnings) {
+      if (outcome != kAlreadyThere || warning.id() == "upload_kept_as_alternate") warn(path, warning);
+    }
   }
   if (json_) return add_json(path, outcome, answer);
   if (answer) return add_text(path, outcome, *answer);

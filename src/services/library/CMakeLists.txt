@@ -7,10 +7,11 @@ kadenza_library(kadenza_services_copies HOT
 
 kadenza_library(kadenza_services_editing
   SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/reference_editing.cpp
+          editing/received_file.cpp editing/upload_plan.cpp
           editing/conflicts.cpp editing/joined_rows.cpp editing/maintenance.cpp editing/matching.cpp copy_count.cpp
           health_check.cpp holds/alternates.cpp holds/expiry.cpp holds/folder_holds.cpp holds/held_copy_counter.cpp
           holds/expiry_guard.cpp holds/library_trash.cpp
-  LINK kadenza_core kadenza_rules_ingest kadenza_services_catalogue kadenza_services_formats)
+  LINK kadenza_core kadenza_rules_ingest kadenza_services_catalogue kadenza_services_copies kadenza_services_formats)
 
 kadenza_library(kadenza_services_library
   SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp commit_gate.cpp

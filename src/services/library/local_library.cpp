@@ -12,6 +12,7 @@
 #include "core/attachments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "services/library/cue_tracks.hpp"
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/editing/maintenance.hpp"
 #include "services/library/editing/reference_editing.hpp"
@@ -275,8 +276,12 @@ core::Task<Result<std::unique_ptr<core::Upload>>> LocalLibrary::start_upload(
 
 core::Task<Result<core::Song>> LocalLibrary::known_upload(core::Digest audio, core::TagOverrides overrides,
                                                           core::Deadline deadline) {
-  auto work = [this, audio, overrides = std::move(overrides)] {
-    return parts_->catalogue.song_of(audio, overrides);
+  auto work = [this, audio, overrides = std::move(overrides)]() -> Result<core::Song> {
+    KADENZA_TRY(auto song, parts_->catalogue.song_of(audio, overrides));
+    // Only an upload that is really sent protects the track from its folder's prune.
+    if (!song.removed && is_scanned_track(song))
+      return core::fail(Errc::kNotFound, "this file is kept only for a library folder");
+    return song;
   };
   co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
 }

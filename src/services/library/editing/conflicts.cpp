@@ -204,6 +204,21 @@ Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, So
   co_return co_await forward_amendments(editing, id);
 }
 
+Task<Result<core::TagValues>> qualified_retag(const Editing& editing, Song song, core::TagValues values) {
+  constexpr std::size_t kRetagEditionsMax = 1000;
+  for (std::size_t edition = 2; edition < kRetagEditionsMax; ++edition) {
+    auto amendments = co_await tag_amendments(editing, song, values, true);
+    if (amendments || amendments.error().code != core::Errc::kConflict) co_return amendments;
+    const auto tags = core::with_values(song.tags, values);
+    if (tags.track != 0 && !tags.album.empty()) {
+      values["album_qualifier"] = rules::ingest::edition_qualifier(edition);
+    } else {
+      values["title_qualifier"] = core::next_title_qualifier(tags);
+    }
+  }
+  co_return core::fail(core::Errc::kInvalidArgument, "too many songs have these names");
+}
+
 Task<Result<void>> forward_amendments(const Editing& editing, core::SongId id) {
   KADENZA_CO_TRY(auto row, co_await find_row(editing, id));
   if (!row || !row->overlay) co_return Result<void>();

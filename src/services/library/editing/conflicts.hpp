@@ -17,6 +17,11 @@ core::Task<core::Result<bool>> needs_own_song(const Editing& editing, core::Song
 core::Task<core::Result<void>> file_again(const Editing& editing, core::SongRecord loser, core::Song winner,
                                           core::Deadline deadline);
 
+/// tag_amendments() for a retag that cannot be refused, because the file has changed already. If another song
+/// has the new names, they get a qualifier as a loser's do.
+core::Task<core::Result<core::TagValues>> qualified_retag(const Editing& editing, core::Song song,
+                                                          core::TagValues values);
+
 /// Call after the row `id` has changed. Copies amendments that were made to a losing recording to the song
 /// that it has become.
 core::Task<core::Result<void>> forward_amendments(const Editing& editing, core::SongId id);

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/library/editing/filed_upload.hpp"
 
-#include <algorithm>
 #include <array>
+#include <variant>
 
 #include "core/attachments.hpp"
 #include "core/base32.hpp"
 #include "core/holds.hpp"
+#include "core/log.hpp"
 #include "core/sha256.hpp"
-#include "services/formats/song_limits.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/cue_tracks.hpp"
 #include "services/library/editing/artist_picture.hpp"
+#include "services/library/editing/conflicts.hpp"
 #include "services/library/editing/matching.hpp"
+#include "services/library/editing/received_file.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/holds/alternates.hpp"
 
@@ -23,59 +25,6 @@ using core::Errc;
 using core::Result;
 using core::Song;
 using core::Task;
-using core::UploadOutcome;
-
-core::TagPrint print_of(const Song& song) {
-  return core::TagPrint::of(song.tags, song.cover, song.lyrics);
-}
-
-/// The tags of the song's file when they were last applied.
-core::TagPrint last_read(const Song& song) {
-  if (const auto* amendment = core::find_amendment(song, core::kAsReadField)) {
-    Bytes bytes(amendment->value.size() * 5 / 8);
-    if (core::base32_decode(amendment->value, bytes)) return {std::string(bytes.begin(), bytes.end())};
-  }
-  return print_of(core::as_stored(song));
-}
-
-/// Whether `value` differs from the record's only because this release reads more from the same file, while
-/// someone has corrected the field.
-bool is_reread_correction(const Song& existing, const Song& upload, const core::TagPrint& before,
-                          const std::string& field, const std::string& value) {
-  const Song& record = core::as_stored(existing);
-  const auto* correction = core::find_amendment(existing, field);
-  if (record.parser_version >= core::kParserVersion || correction == nullptr || !correction->from_user())
-    return false;
-  if (before.has(field, "")) return record.audio == upload.audio && record.generation == 0;
-  if (field != "genres") return false;
-  const auto letters = [](std::string text) {
-    std::erase_if(text, [](unsigned char c) { return c <= ' ' || c == ',' || c == '/' || c == ';'; });
-    return text;
-  };
-  const auto stored = core::find_tag_field(field)->get(record.tags);
-  return before.has(field, stored) && letters(stored) == letters(value);
-}
-
-/// What an update would change: the fields that have changed in the file since `before`. So corrections of
-/// the others stay.
-core::TagValues differences_of(const Song& existing, const Song& upload, const core::TagPrint& before) {
-  auto differences = core::changed_tags(existing.tags, upload.tags);
-  differences.erase("title_qualifier");
-  differences.erase("album_qualifier");
-  if (upload.cover && upload.cover != existing.cover)
-    differences.emplace(core::kCoverField, upload.cover->text());
-  if (upload.lyrics && upload.lyrics != existing.lyrics)
-    differences.emplace(core::kLyricsField, upload.lyrics->text());
-  const auto& stored = core::as_stored(existing).tags;
-  std::erase_if(differences, [&](const auto& entry) {
-    // What the record has beyond its own file, the uploader gave.
-    const bool given = existing.audio == upload.audio && entry.second.empty() &&
-                       !core::find_tag_field(entry.first)->get(stored).empty();
-    return given || before.has(entry.first, entry.second) ||
-           is_reread_correction(existing, upload, before, entry.first, entry.second);
-  });
-  return differences;
-}
 
 /// `record` with the amendments of the row that it replaces, also those that were made for a different file.
 Song with_amendments_of(const Song& record, const Song& row) {
@@ -107,391 +56,452 @@ Task<Result<bool>> depends_on_folder(const Editing& editing, Song row) {
   co_return !stored.front();
 }
 
-}  // namespace
+/// Why an upload has stored nothing on purpose.
+enum class NotStored : std::uint8_t {
+  kRemovedSong,
+  kOtherAudio,
+  kFolderFile,  ///< the scan that sent it takes the folder's hold; never for a client
+};
+using Whereabouts = std::variant<KeptRecording, NotStored>;
 
-core::Principal FiledUpload::principal() const {
-  return {uploader_, overrides_.by_admin ? core::Role::kAdmin : core::Role::kUploader};
-}
+/// Carries out one upload. Each step leaves the song's current row in `row_`.
+class UploadExecutor {
+ public:
+  /// `displaced`: where audio goes that the request replaces or upgrades.
+  UploadExecutor(const Editing& editing, UploadRequest request, ReceivedFile& file, Displaced displaced,
+                 core::Deadline deadline)
+      : editing_(editing),
+        request_(std::move(request)),
+        file_(file),
+        displaced_(displaced),
+        deadline_(deadline) {}
 
-FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Deadline deadline) {
-  overrides_ = std::move(overrides);
-  deadline_ = deadline;
-  const auto level = editing_->songs.check_extended();
-  extended_ = level.has_value();
-  if (overrides_.update || overrides_.replace) KADENZA_CO_TRY_VOID(level);
+  Task<Result<Whereabouts>> run(std::optional<Song> existing);
+  core::UploadOutcome report(const Whereabouts& whereabouts);
 
-  std::optional<Song> target;
-  if (overrides_.replace) {
-    KADENZA_CO_TRY(target, co_await find_row(*editing_, *overrides_.replace));
-    if (target) {
-      KADENZA_CO_TRY(target, co_await refreshed_row(*editing_, *target, deadline));
-    }
-    if (!target || target->attachment || (target->removed && !(expected_ && overrides_.restore)))
-      co_return core::fail(Errc::kNotFound, core::message("replace_target_not_found",
-                                                          "there is no song with the id to replace"));
-    KADENZA_CO_TRY_VOID(check_permission(*target, principal()));
-    if (expected_ && target->audio != expected_->current) co_return replaced_meanwhile();
-    overrides_.title = target->tags.title;  // the new file needs no tags
-    overrides_.artist = target->tags.artist;
+ private:
+  using Done = Task<Result<void>>;
+
+  Done add(std::optional<Song> matched);
+  Done meet();
+  Done restore();
+  Done replace(Displaced displaced);
+  Done release_replaced(Song replaced, Displaced displaced);
+  Done reconcile();
+  Done update(core::TagValues differences);
+  Task<Result<Whereabouts>> keep();
+  Done store_again(ReceivedFile& file);
+  Done store_folder_file();
+  Task<Result<Whereabouts>> store_as_alternate();
+  /// The values that replace the song's cover and lyrics, if those have been freed.
+  Task<Result<core::TagValues>> without_freed_attachments(Song song);
+  Task<Result<core::Digest>> store_lyrics();
+  Done amend(std::string_view field, std::string value);
+  Done publish_row(Song row);
+
+  const Editing& editing_;
+  UploadRequest request_;
+  Song& upload_ = request_.upload;
+  const core::TagOverrides& overrides_ = request_.overrides;
+  ReceivedFile& file_;
+  const Displaced displaced_;
+  const core::Deadline deadline_;
+  Song row_;
+  core::UploadOutcome outcome_;
+  std::optional<core::TagPrint> applied_;  ///< if the file's tags still wait for an update
+};
+
+Task<Result<Whereabouts>> UploadExecutor::run(std::optional<Song> existing) {
+  if (existing) row_ = *existing;
+  auto filing = existing ? meet() : add(std::nullopt);
+  KADENZA_CO_TRY_VOID(co_await std::move(filing));
+  KADENZA_CO_TRY(const auto whereabouts, co_await keep());
+  if (request_.sender == Sender::kClient && std::holds_alternative<KeptRecording>(whereabouts) &&
+      is_scanned_track(row_)) {
+    const std::string uploaded;
+    KADENZA_CO_TRY_VOID(co_await amend(kScannedTrackField, uploaded));
   }
-  KADENZA_CO_TRY(examined_, co_await incoming_->examine(overrides_, deadline));
-  auto& song = examined_.record.song;
-  if (expected_ && song.audio != expected_->file)
-    co_return core::fail(Errc::kCorrupted, "the stored file does not match its hash");
-  song.owner = uploader_;
-  song.parser_version = core::kParserVersion;
-  if (examined_.lyrics && !examined_.lyrics->empty()) song.lyrics = core::sha256(*examined_.lyrics);
-  KADENZA_CO_TRY_VOID(check_row_size(song));
-  KADENZA_CO_TRY_VOID(formats::check_limits(song));
-  if (formats::is_extended(formats::without_extensions(song))) KADENZA_CO_TRY_VOID(level);
-
-  auto filing = !target           ? file()
-                : target->removed ? restore(std::move(*target))
-                                  : replace(std::move(*target));
-  KADENZA_CO_TRY(auto outcome, co_await std::move(filing));
-  KADENZA_CO_TRY(outcome.song, co_await mark_as_uploaded(outcome.song));
-  KADENZA_CO_TRY(outcome.song, co_await mark_cue_track(outcome.song, outcome.added));
-  outcome.warnings = std::move(examined_.warnings);
   if (overrides_.artist_picture) {
-    auto by = principal();
+    auto by = request_.by();
     by.receipt = overrides_.receipt;
-    KADENZA_CO_TRY(outcome.song,
-                   co_await attach_artist_picture(*editing_, outcome.song, *overrides_.artist_picture, by,
-                                                  overrides_.update || overrides_.follow, deadline));
+    KADENZA_CO_TRY(row_, co_await attach_artist_picture(editing_, row_, *overrides_.artist_picture, by,
+                                                        overrides_.update || overrides_.follow, deadline_));
   }
-  outcome.source = {outcome.song.id, song.audio, song.stream.value_or(core::Digest{}),
-                    applied_.value_or(print_of(song)), outcome.song.first_stored};
-  co_return outcome;
+  co_return whereabouts;
 }
 
-/// A record with a source came from a library folder alone, so that folder's prune or retag releases its
-/// file. An upload of that audio stores the record again without one.
-Task<Result<Song>> FiledUpload::mark_as_uploaded(Song row) {
-  const auto& upload = examined_.record.song;
-  if (row.removed || incoming_->is_reference() || !editing_->songs.has_holds()) co_return row;
-  const bool same_file = row.audio == upload.audio;
-  if (!same_file && (!core::have_same_audio(row, upload) || is_cut_by_scan())) co_return row;
-  KADENZA_CO_TRY(const bool depends, co_await depends_on_folder(*editing_, row));
-  if (!depends) co_return row;
-  if (same_file) co_return co_await store_without_source(std::move(row));
-  co_return co_await keep_folder_audio(std::move(row));
-}
-
-Task<Result<Song>> FiledUpload::mark_cue_track(Song row, bool added) {
-  const bool scanned = is_cut_by_scan() && added;
-  const bool uploaded = !overrides_.follow && !incoming_->is_reference() && !row.removed &&
-                        is_scanned_track(row) && core::have_same_audio(row, examined_.record.song);
-  if (!scanned && !uploaded) co_return row;
-  const core::TagValues values{{std::string(kScannedTrackField), scanned ? row.audio.text() : ""}};
-  row = with_amendments(*editing_, row, values);
-  KADENZA_CO_TRY_VOID(co_await publish_row(row));
-  co_return row;
-}
-
-/// For a retagged copy. The uploader may have no right to replace the song's file, so that file is stored as
-/// if it had been uploaded. If it cannot be read, the upload becomes an alternate.
-Task<Result<Song>> FiledUpload::keep_folder_audio(Song row) {
-  RangeReader read = [this, &row](core::ByteRange range) {
-    return editing_->replication.read(row.id, row.audio, range, deadline_);
-  };
-  auto purpose = SongStore::Purpose::upload(uploader_);
-  purpose.file = row.audio;
-  const auto copy =
-      co_await receive_copy(*editing_, std::move(purpose), row.size, std::move(read), deadline_);
-  if (copy) {
-    FiledUpload original(editing_, *copy, uploader_);
-    original.deadline_ = deadline_;
-    original.overrides_.receipt = overrides_.receipt;
-    original.overrides_.title = row.tags.title;
-    original.overrides_.artist = row.tags.artist;
-    auto examined = co_await (*copy)->examine(original.overrides_, deadline_);
-    if (examined && examined->record.song.audio == row.audio) {
-      original.examined_ = std::move(*examined);
-      co_return co_await original.store_without_source(std::move(row));
-    }
+/// Clients say "already there" only with `same_audio`, and for a song that is not removed.
+core::UploadOutcome UploadExecutor::report(const Whereabouts& whereabouts) {
+  outcome_.warnings = file_.examined().warnings;
+  if (const auto* reason = std::get_if<NotStored>(&whereabouts)) {
+    outcome_.same_audio = *reason != NotStored::kOtherAudio && core::have_same_audio(row_, upload_);
+    if (*reason == NotStored::kRemovedSong) outcome_.added = outcome_.updated = outcome_.searchable = false;
+    if (!outcome_.same_audio && outcome_.updated)
+      outcome_.warnings.push_back(core::message(
+          "upload_audio_not_stored", "this file was not stored: the song keeps the audio of another file"));
+  } else if (std::get<KeptRecording>(whereabouts).record() != row_.id) {
+    outcome_.warnings.push_back(core::message(
+        "upload_kept_as_alternate",
+        "stored as an alternate of song {}, whose own file is unreadable or has other audio data",
+        row_.id.text()));
   }
-  KADENZA_CO_TRY_VOID(co_await store_as_alternate(row));
-  co_return row;
-}
-
-Task<Result<void>> FiledUpload::store_as_alternate(Song row) {
-  auto upload = examined_.record.song;
-  upload.id = row.id;
-  upload.first_stored = row.first_stored;
-  KADENZA_CO_TRY(const auto earlier, co_await hold_of(*editing_, upload));
-  upload.stamp = next_record_stamp(*editing_, earlier.stamp);  // so that no earlier release applies
-  auto hold = core::song_hold({.song = std::move(upload)}).song;
-  KADENZA_CO_TRY_VOID(co_await store_as(std::move(hold)));
-  co_return Result<void>();
-}
-
-/// The stamp is only the next number, so that the record loses to any concurrent replacement, and is then
-/// kept as an alternate.
-Task<Result<Song>> FiledUpload::store_without_source(Song row) {
-  auto record = core::as_stored(row);
-  if (record.source) ++record.stamp;
-  record.source.reset();
-  KADENZA_CO_TRY(auto outcome, co_await store_as(std::move(record)));
-  if (outcome.song.audio != row.audio) co_return replaced_meanwhile();
-  co_return std::move(outcome.song);
-}
-
-FiledUpload::Outcome FiledUpload::file() {
-  KADENZA_CO_TRY(auto filing, co_await match_upload(*editing_, examined_.record.song, overrides_));
-  examined_.record.song = std::move(filing.song);
-  if (!filing.existing) co_return co_await add();
-  matched_ = filing.existing->id;
-  co_return co_await meet(std::move(*filing.existing));
+  outcome_.source = {row_.id, upload_.audio, upload_.stream.value_or(core::Digest{}),
+                     applied_.value_or(print_of(upload_)), row_.first_stored};
+  outcome_.song = row_;
+  return outcome_;
 }
 
 /// The replicas may know of a song with this id that this node's catalogue does not have yet.
-FiledUpload::Outcome FiledUpload::add() {
-  auto& song = examined_.record.song;
-  if (song.lyrics && extended_) KADENZA_CO_TRY_VOID(co_await store_lyrics());
+UploadExecutor::Done UploadExecutor::add(std::optional<Song> matched) {
+  if (upload_.lyrics && request_.extended) KADENZA_CO_TRY_VOID(co_await store_lyrics());
   while (true) {
-    auto stored = extended_ ? song : formats::without_extensions(song);
-    KADENZA_CO_TRY(auto outcome, co_await store_as(std::move(stored)));
-    if (outcome.added) co_return outcome;
-    if (outcome.song.id == matched_ || !is_another_song(outcome.song, song, overrides_))
-      co_return co_await compare(std::move(outcome.song), false);
-    song = with_next_qualifier(std::move(song));
+    auto record = request_.extended ? upload_ : formats::without_extensions(upload_);
+    KADENZA_CO_TRY(auto stored, co_await file_.store_as(std::move(record)));
+    row_ = std::move(stored.song);
+    outcome_.added = stored.added;
+    outcome_.searchable = stored.searchable || !stored.added;
+    if (stored.added) break;
+    if (matched || !is_another_song(row_, upload_, overrides_)) co_return co_await reconcile();
+    upload_ = with_next_qualifier(std::move(upload_));
   }
+  if (matched && matched->overlay) {
+    row_ = with_amendments_of(row_, *matched);
+    KADENZA_CO_TRY_VOID(co_await publish_row(row_));
+  }
+  if (request_.sender != Sender::kCueImage) co_return Result<void>();
+  co_return co_await amend(kScannedTrackField, row_.audio.text());
 }
 
-FiledUpload::Outcome FiledUpload::meet(Song existing) {
-  const auto& song = examined_.record.song;
-  if (extended_ && (overrides_.restore || overrides_.update)) {
-    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, overrides_.receipt, deadline_));
-  }
-  if (existing.removed && overrides_.restore) co_return co_await restore(std::move(existing));
-  if (existing.removed) {
-    const bool same_audio = core::have_same_audio(existing, song);
-    co_return UploadOutcome{.song = std::move(existing), .same_audio = same_audio, .searchable = false};
-  }
-  if (overrides_.restore && extended_ && check_permission(existing, principal())) {
+UploadExecutor::Done UploadExecutor::meet() {
+  if (request_.extended && !overrides_.replace && (overrides_.restore || overrides_.update)) {
+    KADENZA_CO_TRY(row_, co_await refreshed_row(editing_, row_, overrides_.receipt, deadline_));
     // It may have been removed on the other side of a partition.
-    const core::TagValues values{{std::string(core::kRemovedField), ""}};
-    existing = with_amendments(*editing_, existing, values);
-    KADENZA_CO_TRY_VOID(co_await publish_row(existing));
+    const std::string listed;
+    if (overrides_.restore && !row_.removed && request_.may_change(row_))
+      KADENZA_CO_TRY_VOID(co_await amend(core::kRemovedField, listed));
   }
-  // The same file completes and repairs the song's copies; another file takes the place of a lost one.
-  if (existing.audio != song.audio && existing.id == song.id && !upgrades(existing)) {
-    KADENZA_CO_TRY(auto outcome, co_await add());
-    if (!outcome.added || outcome.song.id != existing.id || !existing.overlay) co_return outcome;
-    outcome.song = with_amendments_of(outcome.song, existing);
-    KADENZA_CO_TRY_VOID(co_await publish_row(outcome.song));
-    co_return outcome;
+  switch (plan_audio(request_, row_)) {
+    case AudioStep::kReplace:
+      outcome_.updated = row_.audio != upload_.audio;
+      co_return co_await replace(displaced_);
+    case AudioStep::kOffer: {
+      std::optional matched(row_);
+      co_return co_await add(std::move(matched));
+    }
+    case AudioStep::kRestore: {
+      KADENZA_CO_TRY_VOID(co_await restore());
+      break;
+    }
+    case AudioStep::kComplete: {
+      KADENZA_CO_TRY(const auto stored, co_await file_.store_as(core::as_stored(row_)));
+      row_ = catalogue::merged_row(row_, stored.song);
+      outcome_.added = stored.added;
+      outcome_.searchable = stored.searchable || !stored.added;
+      break;
+    }
+    case AudioStep::kUpgrade:
+    case AudioStep::kNone:
+      break;
   }
-  if (existing.audio == song.audio) {
-    KADENZA_CO_TRY(auto outcome, co_await store_as(core::as_stored(existing)));
-    if (outcome.added) co_return outcome;
-  }
-  co_return co_await compare(std::move(existing), false);
+  co_return co_await reconcile();
 }
 
-FiledUpload::Outcome FiledUpload::restore(Song existing) {
-  KADENZA_CO_TRY_VOID(check_permission(existing, principal()));
-  KADENZA_CO_TRY(auto values, co_await without_freed_attachments(existing));
+UploadExecutor::Done UploadExecutor::restore() {
+  KADENZA_CO_TRY_VOID(check_permission(row_, request_.by()));
+  KADENZA_CO_TRY(auto values, co_await without_freed_attachments(row_));
   values.emplace(core::kRemovedField, "");
-  auto restored = with_amendments(*editing_, existing, values);
-  KADENZA_CO_TRY(auto alternates, co_await restored_alternates(*editing_, existing.id));
+  auto restored = with_amendments(editing_, row_, values);
+  KADENZA_CO_TRY(auto alternates, co_await restored_alternates(editing_, row_.id));
   bool whole = false;
-  if (!core::is_expired(existing)) whole = co_await editing_->replication.confirm(restored, deadline_);
+  if (!core::is_expired(row_)) whole = co_await editing_.replication.confirm(restored, deadline_);
   if (!whole) {
-    KADENZA_CO_TRY(auto replaced, co_await replace(std::move(existing)));
-    restored = with_amendments(*editing_, replaced.song, values);
+    KADENZA_CO_TRY_VOID(co_await replace(displaced_));
+    restored = with_amendments(editing_, row_, values);
   }
-  KADENZA_CO_TRY_VOID(co_await publish_row(restored));
+  row_ = std::move(restored);
+  outcome_.updated = true;
+  KADENZA_CO_TRY_VOID(co_await publish_row(row_));
   for (auto& alternate : alternates) KADENZA_CO_TRY_VOID(co_await publish_row(std::move(alternate)));
-  co_return co_await compare(std::move(restored), true);
-}
-
-Task<Result<core::TagValues>> FiledUpload::without_freed_attachments(Song song) {
-  static constexpr std::array kFields{core::kCoverField, core::kLyricsField, core::kArtistPictureField};
-  core::TagValues values;
-  for (const auto field : kFields) {
-    auto content = song.artist_picture;
-    if (field != core::kArtistPictureField) content = field == core::kCoverField ? song.cover : song.lyrics;
-    if (!content) continue;
-    KADENZA_CO_TRY(const auto attachment, co_await find_row(*editing_, core::attachment_id(*content)));
-    if (!attachment || !core::is_expired(*attachment)) continue;
-    std::optional<core::Digest> fallback;
-    if (field == core::kCoverField) fallback = core::as_stored(song).cover;
-    if (field == core::kLyricsField) fallback = examined_.record.song.lyrics;
-    if (field == core::kLyricsField && fallback) KADENZA_CO_TRY_VOID(co_await store_lyrics());
-    values.emplace(field, fallback ? fallback->text() : "");
-  }
-  co_return values;
-}
-
-Task<Result<void>> FiledUpload::publish_row(Song row) {
-  std::vector rows{std::move(row)};
-  KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, std::move(rows)));
-  if (!replicated) overrides_.receipt.note_unreplicated();
   co_return Result<void>();
 }
 
-bool FiledUpload::upgrades(const Song& existing) const {
-  return (overrides_.update || overrides_.upgrade || overrides_.follow) && extended_ && !existing.removed &&
-         is_better_audio(existing, examined_.record.song) &&
-         check_permission(existing, principal()).has_value();
+/// The record keeps its names, so that the row stays in its shard and its amendments apply.
+UploadExecutor::Done UploadExecutor::replace(Displaced displaced) {
+  const auto existing = row_;
+  const bool same_file = existing.audio == upload_.audio;
+  auto song = core::as_stored(existing);
+  // Also for the same file, which must win over a replacement that this node has missed.
+  song.stamp = next_record_stamp(editing_, song.stamp);
+  if (!same_file || existing.removed) {
+    if (!song.cover) song.cover = upload_.cover;
+    song.audio = upload_.audio;
+    song.size = upload_.size;
+    song.stream = upload_.stream;
+    song.properties = upload_.properties;
+    song.source.reset();
+    ++song.generation;
+  }
+  KADENZA_CO_TRY(auto stored, co_await file_.store_as(std::move(song)));
+  if (!stored.same_audio) co_return replaced_meanwhile();
+  row_ = std::move(stored.song);
+  if (same_file && !existing.removed) co_return Result<void>();
+  upload_.cover = core::as_stored(row_).cover;  // so that the file's cover is not taken for a retag
+
+  // Gains that were tagged for the old file do not fit the new one.
+  auto tags = existing.tags;
+  tags.replay_gain = upload_.tags.replay_gain;
+  auto values = core::changed_tags(existing.tags, tags);
+  if (!same_file) {
+    const core::PreviousAudio previous{existing.audio, existing.size, existing.stamp};
+    values.emplace(core::kPreviousAudioField, previous.text());
+    if (request_.sender == Sender::kCueImage) values.emplace(kScannedTrackField, upload_.audio.text());
+  }
+  row_ = with_amendments(editing_, with_amendments_of(row_, existing), values);
+  KADENZA_CO_TRY_VOID(co_await publish_row(row_));
+  if (!same_file) KADENZA_CO_TRY_VOID(co_await release_replaced(existing, displaced));
+  co_return Result<void>();
 }
 
-FiledUpload::Outcome FiledUpload::compare(Song existing, bool updated) {
-  const auto& song = examined_.record.song;
-  if (upgrades(existing)) {
-    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, overrides_.receipt, deadline_));
-  }
-  const bool upgraded = upgrades(existing);
-  if (upgraded) {
-    KADENZA_CO_TRY(auto replaced, co_await replace(std::move(existing)));
-    existing = std::move(replaced.song);
-  }
-  UploadOutcome outcome{.same_audio = core::have_same_audio(existing, song),
-                        .searchable = !existing.removed,
-                        .updated = updated || upgraded};
-  const auto* earlier = earlier_file(existing, overrides_);
-  const bool is_its_file = outcome.same_audio || (earlier != nullptr && earlier->stream == song.stream);
-  if (is_its_file && extended_ && !existing.removed) {
-    const auto remembered = earlier != nullptr ? earlier->tags : core::TagPrint();
-    const auto before = remembered.bytes.empty() ? last_read(existing) : remembered;
-    auto differences = differences_of(existing, song, before);
-    for (const auto& [field, value] : differences) outcome.differences.push_back(field);
-    const bool permitted = check_permission(existing, principal()).has_value();
-    const bool follows = overrides_.follow && permitted && is_own_file(existing, song, overrides_);
-    // Also a retag that only catches up with a correction, so that it is not taken for a later one.
-    const bool caught_up = permitted && !amendments_of(existing).empty() && print_of(song) != before &&
-                           existing.audio != song.audio;
-    if (!overrides_.update && !follows && !upgraded) {
-      if (!differences.empty() && !overrides_.follow) applied_ = remembered;
-    } else if (!differences.empty() || caught_up) {
-      outcome.updated = outcome.updated || !differences.empty();
-      KADENZA_CO_TRY(existing, co_await update(std::move(existing), std::move(differences)));
-    }
-  }
-  if (extended_ && is_better_audio(existing, song)) outcome.differences.emplace_back("audio");
-  outcome.song = std::move(existing);
-  co_return outcome;
+/// Each replica has kept the file as an alternate. Only a person's replacement, or the removal that came
+/// before, moves it on to the trash.
+UploadExecutor::Done UploadExecutor::release_replaced(Song replaced, Displaced displaced) {
+  auto release = core::release_of(replaced);
+  if (!editing_.songs.has_holds() || (!release && displaced != Displaced::kTrash)) co_return Result<void>();
+  if (!release)
+    release = core::Release{core::Release::Cause::kReplaced, editing_.clock.wall_now(), upload_.owner};
+  KADENZA_CO_TRY(auto hold, co_await hold_of(editing_, replaced));
+  if (catalogue::replaces(hold, replaced)) co_return Result<void>();
+  const auto here = co_await editing_.songs.record(hold.id);
+  if (!here && (replaced.missing || core::is_expired(replaced)))
+    hold = core::with_missing(hold, true, editing_.clock.wall_now());
+  hold = with_release(editing_, hold, release);
+  co_return co_await publish_row(std::move(hold));
 }
 
-Task<Result<Song>> FiledUpload::update(Song existing, core::TagValues differences) {
-  KADENZA_CO_TRY_VOID(check_permission(existing, principal()));
-  const auto& song = examined_.record.song;
+/// Gives the song the file's better audio and its tags. An upgrade waits until here, because a restore or the
+/// replicas' answer may reveal one.
+UploadExecutor::Done UploadExecutor::reconcile() {
+  if (plan_audio(request_, row_) == AudioStep::kUpgrade) {
+    KADENZA_CO_TRY(row_, co_await refreshed_row(editing_, row_, overrides_.receipt, deadline_));
+  }
+  const bool upgraded = plan_audio(request_, row_) == AudioStep::kUpgrade;
+  if (upgraded) KADENZA_CO_TRY_VOID(co_await replace(displaced_));
+  const auto tags = plan_tags(request_, row_, upgraded);
+  const bool differs = !tags.differences.empty();
+  Result<void> applied;
+  if (tags.apply) applied = co_await update(tags.differences);
+  if (!applied) {
+    // The folder's old file is gone, so a song that did not follow the new one would stop playing.
+    const auto code = applied.error().code;
+    if (!overrides_.follow || (code != Errc::kInvalidArgument && code != Errc::kTooLarge)) co_return applied;
+    core::log::warn("song {} keeps its old tags: {}", row_.id.text(), applied.error().detail);
+  }
+  if (!applied || (differs && !tags.apply && !overrides_.follow)) applied_ = tags.remembered;
+  outcome_.updated = outcome_.updated || upgraded || (differs && tags.apply && applied);
+  for (const auto& [field, value] : tags.differences) outcome_.differences.push_back(field);
+  if (request_.extended && !row_.removed && is_better_audio(row_, upload_))
+    outcome_.differences.emplace_back("audio");
+  co_return Result<void>();
+}
+
+UploadExecutor::Done UploadExecutor::update(core::TagValues differences) {
+  KADENZA_CO_TRY_VOID(check_permission(row_, request_.by()));
   auto cover = differences.extract(std::string(core::kCoverField));
   auto lyrics = differences.extract(std::string(core::kLyricsField));
   // A new name must not merge the album with another release of that name.
-  if (differences.contains("album") && !song.tags.album_qualifier.empty())
-    differences.emplace("album_qualifier", song.tags.album_qualifier);
-  KADENZA_CO_TRY(auto values, co_await tag_amendments(*editing_, existing, std::move(differences), true));
-  const auto print = print_of(song).bytes;
+  if (differences.contains("album") && !upload_.tags.album_qualifier.empty())
+    differences.emplace("album_qualifier", upload_.tags.album_qualifier);
+  auto amending = overrides_.follow ? qualified_retag(editing_, row_, differences)
+                                    : tag_amendments(editing_, row_, differences, true);
+  KADENZA_CO_TRY(auto values, co_await std::move(amending));
+  const auto print = print_of(upload_).bytes;
   values.emplace(core::kAsReadField, core::base32_encode(Bytes(print.begin(), print.end())));
-  if (cover && examined_.cover) {
+  if (const auto& file = file_.examined(); cover && file.cover && upload_.cover == file.record.song.cover) {
     KADENZA_CO_TRY_VOID(
-        co_await store_attachment(*editing_, examined_.cover->bytes, overrides_.receipt, deadline_));
+        co_await store_attachment(editing_, file.cover->bytes, overrides_.receipt, deadline_));
     values.insert(std::move(cover));
   }
   if (lyrics) {
     KADENZA_CO_TRY_VOID(co_await store_lyrics());
     values.insert(std::move(lyrics));
   }
-  auto row = with_amendments(*editing_, existing, values);
-  KADENZA_CO_TRY_VOID(check_row_size(row));
-  KADENZA_CO_TRY_VOID(co_await publish_row(row));
-  co_return row;
+  auto row = with_amendments(editing_, row_, values);
+  KADENZA_CO_TRY_VOID(check_storable(row));
+  row_ = std::move(row);
+  co_return co_await publish_row(row_);
 }
 
-Task<Result<core::Digest>> FiledUpload::store_lyrics() {
-  const auto text = examined_.lyrics.value_or("");
-  return store_attachment(*editing_, Bytes(text.begin(), text.end()), overrides_.receipt, deadline_);
-}
-
-/// The record keeps its names, so that the row stays in its shard and its amendments apply.
-FiledUpload::Outcome FiledUpload::replace(Song existing) {
-  const auto& file = examined_.record.song;
-  auto song = core::as_stored(existing);
-  // Also for the same file, which must win over a replacement that this node has missed.
-  song.stamp = next_record_stamp(*editing_, song.stamp);
-  if (song.audio == file.audio && !existing.removed) {
-    KADENZA_CO_TRY(auto same, co_await store_as(std::move(song)));
-    same.added = false;
-    co_return same;
-  }
-  std::optional<core::Image> cover;
-  if (song.cover && song.cover != file.cover) {
-    auto kept = co_await editing_->replication.stored_cover(song, deadline_);
-    if (kept) cover = std::move(*kept);
-    if (!kept && kept.error().code != Errc::kNotFound) co_return std::unexpected(kept.error());
-  }
-  if (cover) {
-    examined_.cover = std::move(cover);
-    examined_.record.song.cover = song.cover;
-  }
-  song.cover = file.cover;
-  song.audio = file.audio;
-  song.size = file.size;
-  song.stream = file.stream;
-  song.properties = file.properties;
-  song.source.reset();
-  ++song.generation;
-  KADENZA_CO_TRY(auto outcome, co_await store_as(song));
-  if (!outcome.same_audio) co_return replaced_meanwhile();
-
-  // Gains that were tagged for the old file do not fit the new one.
-  auto tags = existing.tags;
-  tags.replay_gain = file.tags.replay_gain;
-  auto values = core::changed_tags(existing.tags, tags);
-  if (existing.audio != song.audio) {
-    const core::PreviousAudio previous{existing.audio, existing.size, existing.stamp};
-    values.emplace(core::kPreviousAudioField, previous.text());
-    if (is_cut_by_scan()) values.emplace(kScannedTrackField, song.audio.text());
-  }
-  auto row = with_amendments(*editing_, with_amendments_of(outcome.song, existing), values);
-  KADENZA_CO_TRY_VOID(co_await publish_row(row));
-  if (existing.audio != song.audio) KADENZA_CO_TRY_VOID(co_await release_replaced(std::move(existing)));
-  co_return UploadOutcome{.song = std::move(row), .updated = true};
-}
-
-/// Each replica has kept the file as an alternate. Only a person's replacement, or the removal that came
-/// before, moves it on to the trash.
-Task<Result<void>> FiledUpload::release_replaced(Song replaced) {
-  const bool deliberate = (overrides_.replace || overrides_.update) && !incoming_->is_reference() &&
-                          !(expected_ && expected_->keep_current);
-  auto release = core::release_of(replaced);
-  if (!editing_->songs.has_holds() || (!release && !deliberate)) co_return Result<void>();
-  if (!release)
-    release = core::Release{core::Release::Cause::kReplaced, editing_->clock.wall_now(), uploader_};
-  KADENZA_CO_TRY(auto hold, co_await hold_of(*editing_, replaced));
-  if (catalogue::replaces(hold, replaced)) co_return Result<void>();
-  const auto here = co_await editing_->songs.record(hold.id);
-  if (!here && (replaced.missing || core::is_expired(replaced)))
-    hold = core::with_missing(hold, true, editing_->clock.wall_now());
-  hold = with_release(*editing_, hold, release);
-  co_return co_await publish_row(std::move(hold));
-}
-
-FiledUpload::Outcome FiledUpload::store_as(Song song) {
-  KADENZA_CO_TRY_VOID(formats::check_limits(song));
-  ExaminedSong stored{.record = examined_.record, .cover = examined_.cover, .receipt = overrides_.receipt};
-  if (song.cover != examined_.record.song.cover) {
-    stored.cover.reset();
-    if (song.cover) {
-      auto cover = co_await editing_->replication.stored_cover(song, deadline_);
-      if (!cover) co_return UploadOutcome{.song = std::move(song)};
-      stored.cover = std::move(*cover);
+Task<Result<Whereabouts>> UploadExecutor::keep() {
+  auto stored = StoredAudio::kUnread;
+  bool folder_only = false;
+  while (true) {
+    Result<void> done;
+    switch (plan_keeping(request_, row_, stored, folder_only)) {
+      case Keeping::kReadFirst: {
+        KADENZA_CO_TRY(folder_only, co_await depends_on_folder(editing_, row_));
+        stored = co_await file_.inspect(row_);
+        continue;
+      }
+      case Keeping::kSkipRemoved:
+        co_return NotStored::kRemovedSong;
+      case Keeping::kSkipOtherAudio:
+        co_return NotStored::kOtherAudio;
+      case Keeping::kLeaveToFolder:
+        co_return NotStored::kFolderFile;
+      case Keeping::kAsAlternate:
+        co_return co_await store_as_alternate();
+      case Keeping::kStoreFolderFile:
+        done = co_await store_folder_file();
+        if (!done) co_return co_await store_as_alternate();
+        break;
+      case Keeping::kStoreAgain:
+        done = co_await store_again(file_);
+        break;
+      case Keeping::kReplaceLost:
+        outcome_.added = true;
+        done = co_await replace(Displaced::kAlternate);
+        break;
+      case Keeping::kBySong:
+        break;
     }
+    KADENZA_CO_TRY_VOID(done);
+    KADENZA_CO_TRY(const auto kept, co_await file_.kept_by(row_));
+    co_return kept;
   }
-  stored.record.song = std::move(song);
-  auto bytes = incoming_;
-  if (std::exchange(offered_, true) && !incoming_->is_reference()) {
-    RangeReader read = [this](core::ByteRange range) { return incoming_->read(range); };
-    KADENZA_CO_TRY(bytes, co_await receive_copy(*editing_, SongStore::Purpose::replica(),
-                                                stored.record.song.size, std::move(read), deadline_));
+}
+
+/// The stamp is only the next number, so that the record loses to any concurrent replacement, and is then
+/// kept as an alternate.
+UploadExecutor::Done UploadExecutor::store_again(ReceivedFile& file) {
+  auto record = core::as_stored(row_);
+  if (editing_.songs.is_partition_tolerant()) ++record.stamp;
+  record.source.reset();
+  KADENZA_CO_TRY(auto stored, co_await file.store_as(std::move(record)));
+  if (!stored.same_audio) co_return replaced_meanwhile();
+  row_ = std::move(stored.song);
+  co_return Result<void>();
+}
+
+UploadExecutor::Done UploadExecutor::store_folder_file() {
+  RangeReader read = [this](core::ByteRange range) {
+    return editing_.replication.read(row_.id, row_.audio, range, deadline_);
+  };
+  auto purpose = SongStore::Purpose::upload(upload_.owner);
+  purpose.file = row_.audio;
+  KADENZA_CO_TRY(const auto copy,
+                 co_await receive_copy(editing_, std::move(purpose), row_.size, std::move(read), deadline_));
+  const core::TagOverrides names{.title = row_.tags.title, .artist = row_.tags.artist};
+  KADENZA_CO_TRY(auto examined, co_await copy->examine(names, deadline_));
+  if (examined.record.song.audio != row_.audio) co_return replaced_meanwhile();
+  examined.receipt = overrides_.receipt;
+  ReceivedFile original(editing_, copy, std::move(examined), deadline_);
+  co_return co_await store_again(original);
+}
+
+Task<Result<Whereabouts>> UploadExecutor::store_as_alternate() {
+  auto upload = upload_;
+  upload.id = row_.id;
+  upload.first_stored = row_.first_stored;
+  KADENZA_CO_TRY(const auto earlier, co_await hold_of(editing_, upload));
+  upload.stamp = next_record_stamp(editing_, earlier.stamp);  // so that no earlier release applies
+  const auto hold = core::song_hold({.song = std::move(upload)}).song;
+  KADENZA_CO_TRY_VOID(co_await file_.store_as(hold));
+  KADENZA_CO_TRY(const auto kept, co_await file_.kept_by(hold));
+  co_return kept;
+}
+
+Task<Result<core::TagValues>> UploadExecutor::without_freed_attachments(Song song) {
+  static constexpr std::array kFields{core::kCoverField, core::kLyricsField, core::kArtistPictureField};
+  core::TagValues values;
+  for (const auto field : kFields) {
+    auto content = song.artist_picture;
+    if (field != core::kArtistPictureField) content = field == core::kCoverField ? song.cover : song.lyrics;
+    if (!content) continue;
+    KADENZA_CO_TRY(const auto attachment, co_await find_row(editing_, core::attachment_id(*content)));
+    if (!attachment || !core::is_expired(*attachment)) continue;
+    std::optional<core::Digest> fallback;
+    if (field == core::kCoverField) fallback = core::as_stored(song).cover;
+    if (field == core::kLyricsField) fallback = upload_.lyrics;
+    if (field == core::kLyricsField && fallback) KADENZA_CO_TRY_VOID(co_await store_lyrics());
+    values.emplace(field, fallback ? fallback->text() : "");
   }
-  KADENZA_CO_TRY(auto outcome,
-                 co_await editing_->replication.store(std::move(bytes), std::move(stored), deadline_));
-  KADENZA_CO_TRY(const auto row, co_await find_row(*editing_, outcome.song.id));
-  if (row) outcome.song = core::amended(outcome.song, core::amendments_of(*row));
-  co_return outcome;
+  co_return values;
+}
+
+UploadExecutor::Done UploadExecutor::publish_row(Song row) {
+  std::vector rows{std::move(row)};
+  KADENZA_CO_TRY(const bool replicated, co_await publish(editing_, std::move(rows)));
+  if (!replicated) overrides_.receipt.note_unreplicated();
+  co_return Result<void>();
+}
+
+UploadExecutor::Done UploadExecutor::amend(std::string_view field, std::string value) {
+  row_ = with_amendments(editing_, row_, {{std::string(field), std::move(value)}});
+  return publish_row(row_);
+}
+
+Task<Result<core::Digest>> UploadExecutor::store_lyrics() {
+  const auto text = file_.examined().lyrics.value_or("");
+  return store_attachment(editing_, Bytes(text.begin(), text.end()), overrides_.receipt, deadline_);
+}
+
+}  // namespace
+
+Task<Result<Song>> FiledUpload::song_to_replace(const core::TagOverrides& overrides, core::Principal by,
+                                                core::Deadline deadline) const {
+  KADENZA_CO_TRY(auto target, co_await find_row(*editing_, *overrides.replace));
+  if (target) {
+    KADENZA_CO_TRY(target, co_await refreshed_row(*editing_, *target, deadline));
+  }
+  if (!target || target->attachment || (target->removed && !(expected_ && overrides.restore)))
+    co_return core::fail(Errc::kNotFound, core::message("replace_target_not_found",
+                                                        "there is no song with the id to replace"));
+  KADENZA_CO_TRY_VOID(check_permission(*target, by));
+  if (expected_ && target->audio != expected_->current) co_return replaced_meanwhile();
+  co_return std::move(*target);
+}
+
+Task<Result<core::UploadOutcome>> FiledUpload::finish(core::TagOverrides overrides, core::Deadline deadline) {
+  const auto level = editing_->songs.check_extended();
+  if (overrides.update || overrides.replace) KADENZA_CO_TRY_VOID(level);
+  const auto sender = incoming_->is_reference() ? Sender::kFolder
+                      : overrides.follow        ? Sender::kCueImage
+                                                : Sender::kClient;
+  UploadRequest request{
+      {.owner = uploader_}, std::move(overrides), sender, level.has_value(), editing_->songs.has_holds()};
+  auto& asked = request.overrides;
+  std::optional<Song> existing;
+  if (asked.replace) {
+    const auto by = request.by();
+    KADENZA_CO_TRY(existing, co_await song_to_replace(asked, by, deadline));
+    asked.title = existing->tags.title;  // the new file needs no tags
+    asked.artist = existing->tags.artist;
+  }
+  KADENZA_CO_TRY(auto examined, co_await incoming_->examine(asked, deadline));
+  examined.receipt = asked.receipt;
+  auto& song = request.upload;
+  song = examined.record.song;
+  if (expected_ && song.audio != expected_->file)
+    co_return core::fail(Errc::kCorrupted, "the stored file does not match its hash");
+  song.owner = uploader_;
+  song.parser_version = core::kParserVersion;
+  if (examined.lyrics && !examined.lyrics->empty()) song.lyrics = core::sha256(*examined.lyrics);
+  if (formats::is_extended(formats::without_extensions(song))) KADENZA_CO_TRY_VOID(level);
+  if (!existing) {
+    KADENZA_CO_TRY(auto filing, co_await match_upload(*editing_, song, asked));
+    song = std::move(filing.song);
+    existing = std::move(filing.existing);
+  }
+  // A song follows its file in a folder whatever that is retagged to.
+  if (!existing || sender == Sender::kClient) KADENZA_CO_TRY_VOID(check_storable(song));
+
+  const bool deliberate =
+      (asked.replace || asked.update) && sender != Sender::kFolder && !(expected_ && expected_->keep_current);
+  ReceivedFile file(*editing_, incoming_, std::move(examined), deadline);
+  UploadExecutor executor(*editing_, std::move(request), file,
+                          deliberate ? Displaced::kTrash : Displaced::kAlternate, deadline);
+  KADENZA_CO_TRY(const auto whereabouts, co_await executor.run(std::move(existing)));
+  co_return executor.report(whereabouts);
 }
 
 }  // namespace kadenza::services::library

@@ -10,7 +10,7 @@
 namespace kadenza::services::library {
 
 /// Implements core::Upload, which states the contract. finish() matches the received file against the
-/// catalogue, and then adds a new song, reports a duplicate, or updates an existing song. One owner.
+/// catalogue, and then adds a new song or carries out what upload_plan.hpp decides. One owner.
 class FiledUpload : public core::Upload {
  public:
   /// `uploader` is a core::owner_key().
@@ -34,44 +34,13 @@ class FiledUpload : public core::Upload {
   void expect(const Expected& expected) { expected_ = expected; }
 
  private:
-  using Outcome = core::Task<core::Result<core::UploadOutcome>>;
-
-  core::Task<core::Result<core::Song>> mark_as_uploaded(core::Song row);
-  core::Task<core::Result<core::Song>> mark_cue_track(core::Song row, bool added);
-  core::Task<core::Result<core::Song>> keep_folder_audio(core::Song row);
-  core::Task<core::Result<void>> store_as_alternate(core::Song row);
-  core::Task<core::Result<core::Song>> store_without_source(core::Song row);
-  bool is_cut_by_scan() const { return overrides_.follow && !incoming_->is_reference(); }
-  Outcome file();
-  Outcome add();
-  Outcome meet(core::Song existing);
-  Outcome restore(core::Song existing);
-  /// The values that replace the song's cover and lyrics, if those have been freed.
-  core::Task<core::Result<core::TagValues>> without_freed_attachments(core::Song song);
-  core::Task<core::Result<void>> publish_row(core::Song row);
-  /// Whether the file is to replace the song's lossy audio.
-  bool upgrades(const core::Song& existing) const;
-  Outcome compare(core::Song existing, bool updated);
-  core::Task<core::Result<core::Song>> update(core::Song existing, core::TagValues differences);
-  core::Task<core::Result<core::Digest>> store_lyrics();
-  Outcome replace(core::Song existing);
-  core::Task<core::Result<void>> release_replaced(core::Song replaced);
-  /// Stores the received file under `song`, with the cover that this names.
-  Outcome store_as(core::Song song);
-  core::Principal principal() const;
+  core::Task<core::Result<core::Song>> song_to_replace(const core::TagOverrides& overrides,
+                                                       core::Principal by, core::Deadline deadline) const;
 
   const std::shared_ptr<const Editing> editing_;
   std::shared_ptr<IncomingSong> incoming_;
   const std::string uploader_;
   std::optional<Expected> expected_;
-  // Of the finish() under way.
-  core::TagOverrides overrides_;
-  core::Deadline deadline_;
-  ExaminedSong examined_;
-  std::optional<core::SongId> matched_;
-  std::optional<core::TagPrint> applied_;  ///< if the file's tags still wait for an update
-  bool extended_ = false;                  ///< the cluster has feature level 2
-  bool offered_ = false;                   ///< `incoming_` may have been committed
 };
 
 }  // namespace kadenza::services::library
