@@ -263,3 +263,18 @@ def test_root_restores_a_missing_folder_for_its_user(new_node, tmp_path):
     for target, owner in ((home / "Music", 1234), (tmp_path / "disk", 2345)):
         said(node, "folder", "restore", "--to", target, env={"SUDO_UID": "2345", "SUDO_GID": "2345"})
         assert tree(target) == tree(music) and {path.stat().st_uid for path in (target, *target.rglob("*"))} == {owner}
+
+
+@pytest.mark.timeout(600)
+def test_half_of_the_nodes_restore_what_they_have_and_say_that_it_may_be_stale(new_node, tmp_path):
+    (ana, ben, *left), music = Cluster(new_node).grow(4), tmp_path / "Music"
+    music.mkdir()
+    folder_id = add(ana, music)
+    ben.kill()
+    write_album(music, "One", 0)
+    wait_backed_up(ana)
+    ana.kill()
+    wait_until(lambda: "warnings" in folder(left[0], "list"), "the node knows that it has no majority", 240)
+    assert [other["id"] for other in folder(left[0], "list")["others"]] == [folder_id]
+    assert "Too few nodes" in said(left[0], "folder", "restore", folder_id, "--to", tmp_path / "out")
+    assert tree(tmp_path / "out") == tree(music)

@@ -361,13 +361,15 @@ LibraryFolders::Answer LibraryFolders::add(boost::json::object params) {
 }
 
 LibraryFolders::Answer LibraryFolders::list(boost::json::object params) {
-  const auto listed = co_await service_->others();
+  auto listed = co_await service_->others();
   KADENZA_CO_TRY(auto answer, co_await progress(std::move(params)));
+  if (!listed) {
+    answer.as_object()["warnings"] = messages_json({listed.error().detail});
+    listed = co_await service_->others(true);
+  }
   boost::json::array others;
   if (listed) {
     for (const auto& folder : *listed) others.emplace_back(listed_json(folder));
-  } else {
-    answer.as_object()["warnings"] = messages_json({listed.error().detail});
   }
   answer.as_object()["others"] = std::move(others);
   co_return answer;

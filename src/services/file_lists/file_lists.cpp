@@ -37,10 +37,11 @@ std::string shard_name(std::string_view folder_id, std::uint32_t shard) {
   return fmt::format("{}/{}", index_name(folder_id), shard);
 }
 
-Task<Result<std::vector<ListedFolder>>> listed_folders(Store& store, core::Deadline deadline) {
+Task<Result<std::vector<ListedFolder>>> listed_folders(Store& store, core::Deadline deadline,
+                                                       bool allow_stale) {
   std::string name(kFoldersDocument);
   KADENZA_CO_TRY(const auto read, co_await store.read(std::move(name), deadline));
-  if (!read.complete) co_return listeners::unproven();
+  if (!read.complete && !allow_stale) co_return listeners::unproven();
   std::vector<ListedFolder> folders;
   for (const auto& [id, entry] : read.document.fields.entries()) {
     if (!entry.value) continue;

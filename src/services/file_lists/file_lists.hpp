@@ -29,9 +29,10 @@ struct ListedFolder {
   friend bool operator==(const ListedFolder&, const ListedFolder&) = default;
 };
 
-/// The folders of all nodes. kUnavailable if too few nodes answer to be sure.
+/// The folders of all nodes. kUnavailable if too few nodes answer to be sure, unless `allow_stale`.
 core::Task<core::Result<std::vector<ListedFolder>>> listed_folders(listeners::Store& store,
-                                                                   core::Deadline deadline);
+                                                                   core::Deadline deadline,
+                                                                   bool allow_stale = false);
 core::Task<core::Result<void>> list_folder(listeners::Store& store, ListedFolder folder,
                                            core::Deadline deadline);
 /// Removes the folder from listed_folders(). Its file list is kept.

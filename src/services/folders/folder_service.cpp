@@ -187,8 +187,9 @@ Result<std::vector<std::shared_ptr<Folder>>> FolderService::select(const std::st
   return found;
 }
 
-Task<Result<std::vector<ListedFolder>>> FolderService::others() {
-  KADENZA_CO_TRY(auto listed, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
+Task<Result<std::vector<ListedFolder>>> FolderService::others(bool allow_stale) {
+  KADENZA_CO_TRY(auto listed,
+                 co_await file_lists::listed_folders(context_.documents, context_.deadline(), allow_stale));
   std::erase_if(listed, [this](const ListedFolder& folder) { return select(folder.id).has_value(); });
   co_return listed;
 }
@@ -204,13 +205,17 @@ Task<Result<FoundFolder>> FolderService::find(std::string selector, bool reload)
                      std::shared_ptr<SharedFileList>(folder, &folder->state().list)});
   }
   if (found.empty()) {
-    KADENZA_CO_TRY(const auto listed, co_await others());
+    // A restore must work when half of the nodes are dead. It reports that its list may be incomplete.
+    KADENZA_CO_TRY(const auto listed, co_await others(true));
     for (const ListedFolder& folder : listed) {
       if (selector.empty() || selector == folder.id || selector == folder.root)
         found.push_back({folder, nullptr, std::make_shared<SharedFileList>(context_, folder.id)});
     }
   }
-  if (found.empty()) co_return unknown_folder(selector);
+  if (found.empty()) {
+    KADENZA_CO_TRY_VOID(co_await others());  // "not found" needs proof
+    co_return unknown_folder(selector);
+  }
   if (found.size() > 1) {
     co_return core::fail(
         Errc::kConflict,
@@ -411,6 +416,7 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
         core::message("folder_not_local",
                       "This node does not read {}. To delete its file list, add --forget.", selector));
   }
+  if (!found.local && !found.list->is_complete()) co_return incomplete_list();
   // Friends often use the same path, such as /music in containers.
   const bool is_foreign = !found.local && found.listed.node != context_.node;
   if (is_foreign && selector != found.listed.id) {

@@ -53,7 +53,7 @@ class FolderService {
   /// The matching folders of this node, or all of them for an empty selector. Fails with kNotFound.
   core::Result<std::vector<std::shared_ptr<Folder>>> select(const std::string& selector) const;
   /// The folders of other nodes, and those that were removed here.
-  core::Task<core::Result<std::vector<file_lists::ListedFolder>>> others();
+  core::Task<core::Result<std::vector<file_lists::ListedFolder>>> others(bool allow_stale = false);
   /// Finds one folder of this node or of others(). An empty selector means the only folder, preferring this
   /// node's. Fails with kNotFound, or kConflict if several match. Without `reload`, another node's list may
   /// be cached from the last call.

@@ -24,7 +24,7 @@ std::vector<core::Principal> all_users(const Context& context) {
   for (const std::string& key : context.users()) {
     core::Principal& user = users.emplace_back();
     user.user = core::account_name_of(key);
-    user.account_id = key.substr(std::min(user.user.size() + 1, key.size()));
+    user.account_id = core::account_id_of(key);
     user = context.accounts.principal_of(key).value_or(user);
     user.receipt = core::Receipt(true);
   }
