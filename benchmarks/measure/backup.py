@@ -57,7 +57,7 @@ def file_bytes(folder: Path) -> int:
 def two_friends(bench: Any, name: str, *options: str) -> list[Node]:
     def new_node(*arguments: str, **_: object) -> Node:
         home = scratch_folder(bench, f"{name}-node{len(cluster.nodes)}")
-        node = Node(home, *datasets.QUIET, *options, *arguments, standalone=False)
+        node = Node(home, *datasets.QUIET, *options, *arguments)
         bench.exit.callback(node.destroy)
         return node
 

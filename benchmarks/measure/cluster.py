@@ -157,7 +157,7 @@ def upload_rows(bench, measured, entry):
     files, seconds = timed_upload(entry, folder)
     rate = files / seconds
     busy = measured.busy_seconds() - busy_before
-    lone = Node(bench.scratch / f"{measured.name}-lone", "--log-level", "warning").start()
+    lone = Node(bench.scratch / f"{measured.name}-lone", "--log-level", "warning", standalone=True).start()
     try:
         files, seconds = timed_upload(lone, folder)
         alone = files / seconds

@@ -102,7 +102,7 @@ def start_million(bench: Any) -> list[Node]:
     measured, nodes = Measured(bench, "million"), []
     for name, rpc in json.loads((folder / "addresses.json").read_text()).items():
         options = ("--rpc", rpc, "--name", name, *PARTIAL)
-        nodes.append(measured.new_node(*options, standalone=False, start=False, data=folder / name).launch())
+        nodes.append(measured.new_node(*options, start=False, data=folder / name).launch())
         nodes[-1].name, nodes[-1].rpc = name, rpc
     wait_until(lambda: all(node.is_ready() for node in nodes), "the nodes are ready", 1800)
     Cluster(None).wait_complete(nodes)

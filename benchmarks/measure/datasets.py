@@ -68,7 +68,7 @@ def wait_analysed(node: Node) -> None:
 
 def standalone(bench: Any, name: str, source: Path | None = None, **options: Any) -> Node:
     """A lone node, empty or with a copy of `source`, which ends with the group."""
-    node = Node(bench.scratch / name, *QUIET, **options)
+    node = Node(bench.scratch / name, *QUIET, standalone=True, **options)
     bench.exit.callback(node.destroy)
     if not source:
         return node.start()
@@ -113,7 +113,7 @@ def catalogue(bench: Any, songs: int) -> Path:
         lambda new: subprocess.run([SEARCH_BENCH, str(songs), new], stdout=subprocess.DEVNULL, check=True),
     )
     # Migrates a folder of an older program once, instead of in each copy.
-    node = Node(bench.scratch / folder.name, *QUIET, data=folder)
+    node = Node(bench.scratch / folder.name, *QUIET, data=folder, standalone=True)
     bench.exit.callback(node.destroy)
     wait_until(node.launch().is_ready, "the catalogue is migrated", 1800)
     wait_indexed(node).stop()

@@ -166,7 +166,7 @@ def many_rows(node: Node, folder: Path) -> Iterator[Row]:
 
 
 def measured(bench: Any, name: str, part: Any) -> Iterator[Row]:
-    node = Node(bench.scratch / f"folders-{name}-node", "--log-level", "warning").start()
+    node = Node(bench.scratch / f"folders-{name}-node", "--log-level", "warning", standalone=True).start()
     try:
         yield from part(node, bench.scratch / f"folders-{name}")
     finally:

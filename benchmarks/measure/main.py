@@ -70,7 +70,7 @@ class Bench:
     @functools.cached_property
     def node(self):
         # Without a line in the log for each request, as nginx here.
-        node = Node(self.scratch / "node", *datasets.QUIET)
+        node = Node(self.scratch / "node", *datasets.QUIET, standalone=True)
         if self.with_library:
             datasets.copy_library(datasets.imported(self), node.data)
         return self.start(node)
@@ -78,7 +78,7 @@ class Bench:
     @functools.cached_property
     def secure(self):
         certificate, key = self.certificate
-        node = Node(self.scratch / "secure", *datasets.QUIET, "--tls-cert", certificate, "--tls-key", key)
+        node = Node(self.scratch / "secure", *datasets.QUIET, "--tls-cert", certificate, "--tls-key", key, standalone=True)
         node.scheme = "https"
         return self.start(node)
 

@@ -20,7 +20,7 @@ def rows(bench):
         yield Row(f"1,000,000 songs, in the process: {name}", "ms", [], n=int(count), median=float(p50), p99=float(p99),
                   target="" if is_list else "p99 < 20 ms", reached=None if is_list else float(p99) < 20)
 
-    node = Node(bench.scratch / "million", data=folder)
+    node = Node(bench.scratch / "million", data=folder, standalone=True)
     times, checks = [], []
     try:
         for _ in range(3):

@@ -64,7 +64,7 @@ def peak_row(node: Node, name: str, load: Callable[[], str]) -> Row:
 
 
 def rows(bench: Workspace) -> Iterator[Row]:
-    node = Node(bench.scratch / "overload", "--log-level", "warning")
+    node = Node(bench.scratch / "overload", "--log-level", "warning", standalone=True)
 
     def unread(paths: list[str]) -> str:
         return stall(node, [node.head("GET", path) for path in paths])

@@ -40,7 +40,7 @@ def upload_seconds(node: Node, folder: Path, expected: str) -> float:
 def rows(bench: Any) -> Iterator[Row]:
     folder = bench.scratch / "reupload-music"
     write_albums(folder)
-    node = Node(bench.scratch / "reupload-node").start()
+    node = Node(bench.scratch / "reupload-node", standalone=True).start()
     try:
         first = upload_seconds(node, folder, f"{SONGS} added")
         again = [upload_seconds(node, folder, f"0 added, {SONGS} already there") for _ in range(5)]

@@ -31,7 +31,7 @@ def small_rows(bench):
         yardstick.mkdir()
         allowed.append(machine.durable_files_per_second(yardstick, contents))
         home = bench.scratch / f"upload-{round_}"
-        node = Node(home).start()
+        node = Node(home, standalone=True).start()
         try:
             files, seconds = timed_upload(node, folder)
             rates.append(files / seconds)

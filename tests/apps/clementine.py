@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Runs Clementine under Xvfb against a standalone node: it signs in and loads the whole library.
+"""Runs Clementine under Xvfb against a lone node: it signs in and loads the whole library.
 
 Not part of ./test. Needs: apt-get install clementine xvfb xdotool dbus iproute2
 """

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Runs Strawberry under Xvfb against a standalone node: it signs in, syncs, fetches covers, and plays.
+"""Runs Strawberry under Xvfb against a lone node: it signs in, syncs, fetches covers, and plays.
 
 Not part of ./test. Needs: apt-get install strawberry xvfb xdotool dbus iproute2 gstreamer1.0-plugins-good
 """

@@ -40,7 +40,7 @@ class Cluster:
             options += ["--advertise", f"127.0.0.1:{way.port}"]
         if self.nodes:
             options += ["--join", token or invite(self.nodes[0])]
-        node = self.new_node(*options, standalone=False, start=False, data=data)
+        node = self.new_node(*options, start=False, data=data)
         node.rpc, node.rpc_port, node.way, node.name = f"127.0.0.1:{port}", port, way, name
         self.nodes.append(node)
         return node.start() if start else node

@@ -171,7 +171,7 @@ class HostNode(Node):
     """A node on a test host. Requests and commands come from that host."""
 
     def __init__(self, host, binary, *options):
-        super().__init__(host.home, *options, port=HTTP_PORT, standalone=False)
+        super().__init__(host.home, *options, port=HTTP_PORT)
         self.host, self.binary, self.name = host, binary, host.name
 
     def command(self):

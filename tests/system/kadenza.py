@@ -63,14 +63,15 @@ def free_port():
 
 
 class Node:
-    """One `kadenza serve` with a folder, a configuration and a user's home of its own; alone unless told otherwise."""
+    """One `kadenza serve` with a folder, a configuration and a user's home of its own; by default a cluster of one."""
 
-    def __init__(self, home, *options, data=None, port=None, command_prefix=(), standalone=True, binary=BINARY):
+    def __init__(self, home, *options, data=None, port=None, command_prefix=(), standalone=False, binary=BINARY):
         self.binary = binary
         self.home = Path(home)
         self.data = Path(data or self.home / "data")
         self.config = self.home / "config"
         self.port = port or free_port()
+        self.rpc_port = free_port()
         self.options = list(options)
         self.standalone = standalone
         self.command_prefix = list(command_prefix)
@@ -102,8 +103,9 @@ class Node:
                        "XDG_CACHE_HOME": str(self.home / "cache")} | more
 
     def command(self):
-        alone = ["--standalone"] if self.standalone else []
-        return [*self.command_prefix, str(self.binary), "serve", *alone, "--data", str(self.data),
+        rpc = [] if "--rpc" in self.options else ["--rpc", f"127.0.0.1:{self.rpc_port}"]
+        mode = ["--standalone"] if self.standalone else rpc
+        return [*self.command_prefix, str(self.binary), "serve", *mode, "--data", str(self.data),
                 "--http", f"127.0.0.1:{self.port}", *map(str, self.options)]
 
     def launch(self):

@@ -65,7 +65,7 @@ def stores(node, text):
 
 
 def test_removal_erases_a_users_data_but_not_that_of_the_next_with_the_name(new_node):
-    node = new_node()
+    node = new_node(standalone=True)  # a cluster never reuses a name
     first = new_user(node, "ana", "the first password")
     for visibility in ("private", "shared"):
         new_playlist(node, first, "Diary", visibility)

@@ -190,7 +190,8 @@ def test_servers_tell_programs_where_they_are_and_the_first_password(new_node):
             twin = run_cli(*command[1:], "--json", env=node.environment())
             assert twin.returncode == FAILED and json.loads(twin.stdout)["error"]["detail"]
     with announced(node.command(), node.environment()) as second:
-        assert first == second == {"urls": [node.url], "listens": [node.url], "new_cluster": False}
+        assert second == {"urls": [node.url], "listens": [node.url], "rpc": f"127.0.0.1:{node.rpc_port}", "new_cluster": False}
+        assert first == second | {"new_cluster": True}
 
 
 @pytest.mark.parametrize("server", ["node", "proxy"])

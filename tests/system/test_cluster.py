@@ -438,7 +438,7 @@ def test_settings_that_contradict_each_other_or_the_cluster_are_refused(cluster,
             assert word in node.log()
 
     port = free_port()
-    node = new_node("--rpc", f"127.0.0.1:{port}", "--replicas", "2", "--write-quorum", "3", standalone=False, start=False)
+    node = new_node("--rpc", f"127.0.0.1:{port}", "--replicas", "2", "--write-quorum", "3", start=False)
     refused(node, "a write quorum of 3 of 2 replicas")
     assert not (node.data / "cluster-document").exists()
     node.options = ["--rpc", f"127.0.0.1:{port}", "--replicas", "2"]
@@ -456,7 +456,7 @@ def test_a_rpc_port_in_use_is_said(cluster, new_node):
         taken.bind(("127.0.0.1", 0))
         taken.listen()
         port = taken.getsockname()[1]
-        node = new_node("--rpc", f"127.0.0.1:{port}", standalone=False, start=False)
+        node = new_node("--rpc", f"127.0.0.1:{port}", start=False)
         node.launch()
         assert node.process.wait(30) != 0
         assert str(port) in node.log()

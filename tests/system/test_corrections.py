@@ -19,7 +19,7 @@ LRC = "[ar:Someone]\n[offset:+100]\n[00:02.50][00:09.00]Chorus\n[00:01.10]<00:01
 @pytest.fixture(scope="module", params=["standalone", "cluster"])
 def nodes(request, new_module_node):
     """With four nodes, one has no replica of a given song."""
-    return [new_module_node()] if request.param == "standalone" else Cluster(new_module_node).grow(4)
+    return [new_module_node(standalone=True)] if request.param == "standalone" else Cluster(new_module_node).grow(4)
 
 
 @pytest.fixture
@@ -199,8 +199,9 @@ def test_a_retagged_file_is_recognised_and_updates_on_request(nodes, tune, retag
     assert node.upload(after, restore=1).json()["song"] == node.json(f"/songs/{song['id']}") == updated["song"]
 
 
-def test_only_the_first_uploader_and_admins_may_change_a_song(new_node, tune):
-    node, tokens = new_node(), {}
+@pytest.mark.parametrize("standalone", [False, True], ids=["cluster_of_one", "standalone"])
+def test_only_the_first_uploader_and_admins_may_change_a_song(new_node, tune, standalone):
+    node, tokens = new_node(standalone=standalone), {}
     for name, role in (("ana", "uploader"), ("ben", "uploader"), ("lea", "listener")):
         account(node, "add", name, "--role", role, password=f"password of {name}")
         tokens[name] = log_in(node, name, f"password of {name}").json()["token"]
@@ -223,11 +224,12 @@ def test_only_the_first_uploader_and_admins_may_change_a_song(new_node, tune):
     assert len(as_user(node, tokens["ana"], "GET", "/removed").json()["items"]) == 1
     assert status("ben", "POST", f"{path}/restore") == status("ben", "POST", "/songs?restore=1", data=audio) == 403
     account(node, "remove", "ana")
-    account(node, "add", "ana", "--role", "uploader", password="of another ana")
-    tokens["ana"] = log_in(node, "ana", "of another ana").json()["token"]
+    name = "ana" if standalone else "ana2"  # a cluster never reuses a name
+    account(node, "add", name, "--role", "uploader", password="of another ana")
+    tokens["ana"] = log_in(node, name, "of another ana").json()["token"]
     assert status("ana", "POST", f"{path}/restore") == 403
     own = as_user(node, tokens["ana"], "POST", "/songs", data=tune("New")).json()["song"]
-    assert own["owner"] == "ana" and status("ana", "DELETE", f"/songs/{own['id']}") == 204
+    assert own["owner"] == name and status("ana", "DELETE", f"/songs/{own['id']}") == 204
     call(node, "POST", f"{path}/restore")
 
 
@@ -273,7 +275,7 @@ def test_replaced_audio_and_retired_ids_survive_the_loss_of_the_database(new_nod
 
 @pytest.mark.parametrize("rebuilt", [False, True])
 def test_what_the_second_release_replaced_stays_revertible(new_node, second_released_binary, tune, rebuilt):
-    node = new_node(binary=second_released_binary)
+    node = new_node(binary=second_released_binary, standalone=True)
     kept, old = replace_two_and_remove_one(node, tune)
     node.binary = BINARY
     if rebuilt:

@@ -225,7 +225,7 @@ def test_albums_by_who_added_them(node, tmp_path):
 
 
 def test_songs_of_the_second_release_gain_credits_and_keep_ids_and_stars(new_node, second_released_binary, tmp_path):
-    node = new_node(binary=second_released_binary)
+    node = new_node(binary=second_released_binary, standalone=True)
     both = ["Ida Berg", "Max Roth"]
     duet = node.stored(vorbis(tmp_path / "a.flac", title="A", album="Pair", artist=both, albumartist=both,
                               conductor="Runa Eklund", genre="Soca, Zouk", date="1990", lyrics="Embedded"), year=1991)

@@ -4,6 +4,7 @@ import base64
 import json
 import subprocess
 
+import pytest
 from cluster import Cluster, at_node
 from kadenza import wait_until
 from machines import PASSWORD, first_node, next_node, operate
@@ -16,10 +17,13 @@ def findings(node, check=None, severity=None):
     return [one["detail"] for one in found if check in (None, one["check"]) and severity in (None, one["severity"])]
 
 
-def test_a_healthy_node_has_no_errors(new_node):
-    node = new_node()
+@pytest.mark.parametrize("standalone", [False, True], ids=["cluster_of_one", "standalone"])
+def test_a_healthy_node_has_no_errors(new_node, standalone):
+    node = new_node(standalone=standalone)
     assert not findings(node, severity="error")
-    assert {one["check"] for one in node.json("/doctor")["findings"]} == {"clock", "disk", "file_system", "sandbox"}
+    checks = {one["check"] for one in node.json("/doctor")["findings"]}
+    local = {"clock", "disk", "file_system", "sandbox"}
+    assert checks == local if standalone else checks >= local | {"certificate", "issuer", "membership", "replication"}
     assert "OK       The media sandbox works." in at_node(node, "doctor").stdout
     assert "funciona" in node.cli("doctor", "--data", node.data, env={"LANGUAGE": "es"}).stdout
 

@@ -171,7 +171,7 @@ def test_the_folders_that_the_second_release_uploaded_keep_their_songs(new_node,
     release(tmp_path / "Tides/Vol. 1", TIDES[:2], "flac", genre="Rock, Pop")
     release(tmp_path / "Tides/Vol. 2", ["Ebb", "Slack"], "flac", seconds=6)
     release(tmp_path / "Sands (Remastered)", ["Dune"], album="Sands")
-    node = new_node(binary=second_released_binary)
+    node = new_node(binary=second_released_binary, standalone=True)
     node.cli_json("upload", tmp_path)
     before = songs(node)
     assert node.request("PATCH", f"/songs/{before['Flood']['id']}", json={"genres": ["Jazz"]}).ok

@@ -23,7 +23,7 @@ class Cluster:
         self.nodes = []
 
     def make(self, *options, name, data=None):
-        node = self.new_node("--name", name, *options, standalone=False, start=False, data=data)
+        node = self.new_node("--name", name, *options, start=False, data=data)
         node.rpc_port = free_port()
         node.rpc = f"127.0.0.1:{node.rpc_port}"
         node.name = name

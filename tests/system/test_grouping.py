@@ -3,7 +3,6 @@
 import math
 
 import pytest
-from cluster import Cluster
 from fixtures import mp3
 from kadenza import BINARY, wait_until
 
@@ -86,7 +85,7 @@ def test_album_gain_covers_all_songs(node):
 
 @pytest.mark.parametrize("standalone", [True, False])
 def test_songs_of_the_first_release_are_read_again_and_keep_their_ids(new_node, first_released_binary, standalone):
-    node = new_node(start=False) if standalone else Cluster(new_node).add(start=False)
+    node = new_node(start=False, standalone=standalone)
     node.binary = first_released_binary
     node.start()
     files = [tagged(1, "Duet", TPE1="Edda\0Finn", TALB="Edda’s", TSST="Side One", replaygain_track_gain="-3.50 dB"),

@@ -11,7 +11,7 @@ def titles(songs):
 
 
 def test_missing_and_corrupt_files_of_a_standalone_node(new_node, next_tune):
-    node = new_node()
+    node = new_node(standalone=True)
     tunes = [next_tune() for _ in range(4)]
     deleted, corrupt, removed, _ = songs = [node.stored(tune) for tune in tunes]
     assert health(node)["copies"] == [{"copies": 0, "songs": 0}, {"copies": 1, "songs": 4}]

@@ -79,7 +79,7 @@ def test_stale_identity_files_catch_up(new_node, next_tune):
 
 @pytest.mark.parametrize("name", ["accounts", "cluster-document"])
 def test_a_lone_node_keeps_its_music_without_its_users(new_node, next_tune, name):
-    node = new_node() if name == "accounts" else Cluster(new_node).add()
+    node = new_node(standalone=name == "accounts")
     tune = next_tune()
     song = node.stored(tune)
     node.stop()

@@ -117,7 +117,8 @@ def test_many_dates_share_a_sidecar_from_which_they_are_restored(new_node):
         backup = {"format": "kadenza-personal-data", "version": 1, "songs": dated}
         assert admin_of(node).do("POST", "/me/import", backup)["dates_added"] == len(songs)
         if month == 3:
-            [corrupt] = [*node.data.glob("blobs/dates/*/*"), *node.data.glob("blobs/amendments/*/*")]
+            [corrupt] = node.data.glob("blobs/dates/*/*")
+            assert len(list(node.data.glob("blobs/amendments/*/*"))) <= 1  # of the row that is announced to other nodes
     corrupt.write_bytes(corrupt.read_bytes()[:-1])
     before = dates(node)
     # The first recovery merges the two readable files, and the second has only the result.

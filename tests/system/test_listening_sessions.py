@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Listening sessions and the long poll on a standalone node. Unit and simulator tests cover the commands' rules."""
+"""Listening sessions and the long poll on a lone node. Unit and simulator tests cover the commands' rules."""
 import contextlib
 import itertools
 import resource

@@ -27,7 +27,7 @@ class Network:
         options = ["--rpc", f"127.0.0.1:{port}", *options]
         if self.nodes:
             options += ["--join", self.token()]
-        node = self.new_node(*options, standalone=False, start=False, data=data)
+        node = self.new_node(*options, start=False, data=data)
         node.rpc = f"127.0.0.1:{port}"
         node.rpc_port = port
         self.nodes.append(node)
@@ -43,7 +43,7 @@ class Network:
 
     def outsider(self, bootstrap):
         """A node of a cluster of its own, not started, that will ask `bootstrap`."""
-        node = self.new_node("--rpc", "127.0.0.1:0", standalone=False)
+        node = self.new_node("--rpc", "127.0.0.1:0")
         assert node.stop() == 0
         node.options += ["--bootstrap", bootstrap]
         return node
@@ -287,7 +287,8 @@ def test_shapes_and_metrics(network):
         assert line in metrics
 
 
-def test_alone(node):
+def test_alone(new_node):
+    node = new_node(standalone=True)
     for path in ("/network", "/network/lookup/" + "a" * 51 + "q"):
         problem = assert_problem(node.get(path), 404, "not_found")
         assert "--standalone" in problem["detail"]
@@ -320,7 +321,7 @@ def test_what_keeps_a_node_from_starting(network):
             ([*rpc, "--bootstrap", "127.0.0.1:0"], 2, ["127.0.0.1:0"]),
             (["--advertise", "0.0.0.0:4748"], 2, ["0.0.0.0:4748"]),
             (["--standalone", *bootstrap], 2, ["--standalone"])):
-        ended, said = refusal(network.new_node(*options, standalone=False, start=False))
+        ended, said = refusal(network.new_node(*options, start=False))
         assert ended == code, said
         for word in words:
             assert word in said

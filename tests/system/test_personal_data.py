@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Playlists, stars, plays, shares and the rest, over REST on a standalone node."""
+"""Playlists, stars, plays, shares and the rest, over REST on a lone node."""
 import itertools
 import json
 from datetime import datetime, timedelta
@@ -222,7 +222,9 @@ def test_a_link_opens_only_what_was_shared(home, ana, ben, songs):
     assert token not in home.log()
 
 
-def test_a_removed_users_name_inherits_nothing(home, ana, songs):
+def test_a_removed_users_name_inherits_nothing(new_node):
+    home = new_node(standalone=True)  # a cluster never reuses a name
+    ana, songs = User.create(home, "ana"), fill(home, "AB")
     playlist = ana.new_playlist("Diary", some(songs, "A"))
     ana.do("PUT", f"/songs/{songs['A']['id']}/star")
     token = ana.share("album", songs["A"]["album_id"])["token"]

@@ -78,7 +78,7 @@ def test_concurrent_edits_of_a_playlist_merge(cluster, next_tune):
 
 
 def test_a_standalone_node_takes_its_data_into_a_cluster(cluster, new_node, next_tune):
-    alone = new_node()
+    alone = new_node(standalone=True)
     song = alone.stored(next_tune())
     admin = User(alone, alone.token)
     playlist = admin.new_playlist("Before", [song])

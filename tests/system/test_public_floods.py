@@ -16,7 +16,7 @@ def is_served(connection):
 def test_idle_connections_of_one_address_do_not_stop_another(hosts):
     internet = hosts.lan(subnet="203.0.113")
     server, flooder, listener = (hosts.host(internet) for _ in range(3))
-    server.node("--standalone", "--insecure-http", "--http", "0.0.0.0:4747").start()
+    server.node("--insecure-http", "--http", "0.0.0.0:4747").start()
     with contextlib.ExitStack() as stack:
         def connect(host):
             return stack.enter_context(host.call(socket.create_connection, (server.addresses[0], 4747), 60))

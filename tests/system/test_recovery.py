@@ -104,7 +104,7 @@ class Library:
 
 @pytest.fixture(scope="module")
 def library(new_module_node, next_tune):
-    node = new_module_node("--rpc", f"127.0.0.1:{free_port()}", "--name", "solo", standalone=False, start=False)
+    node = new_module_node("--rpc", f"127.0.0.1:{free_port()}", "--name", "solo", start=False)
     return Library(node, next_tune)
 
 
@@ -186,7 +186,7 @@ def test_rows_are_repaired_while_the_node_runs(library):
 def released(request, new_node):
     """A node that has not started yet on the released folder, and {title: (song, audio)}."""
     alone = request.param == "standalone"
-    node = new_node(start=False) if alone else Cluster(new_node).add(start=False)
+    node = new_node(start=False, standalone=alone)
     if not alone:
         node.start().stop()
         remove(node.data, *DATABASE)

@@ -91,6 +91,17 @@ def test_a_data_folder_that_cannot_be_one(new_node, tmp_path):
     refused_start(new_node(data=tmp_path / "file", start=False), str(tmp_path / "file"))
 
 
+def test_a_ready_node_has_loaded_its_documents(new_node):
+    node = new_node()
+    for number in range(300):
+        playlist = node.request("POST", "/playlists", json={"name": str(number)}).json()
+    for _ in range(5):
+        assert node.stop() == 0
+        node.start()
+        assert node.json(f"/playlists/{playlist['id']}")["name"] == playlist["name"]
+        assert "paused" not in node.json("/trash")
+
+
 def test_a_new_address_for_the_same_folder(new_node, next_tune):
     first = new_node()
     song = first.stored(next_tune())

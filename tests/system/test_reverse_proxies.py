@@ -109,5 +109,5 @@ def test_every_link_begins_with_the_outward_address(new_node, next_tune, options
 
 def test_a_link_made_on_the_nodes_own_host_works_elsewhere(hosts):
     host = hosts.host(hosts.lan())
-    node = host.node("--standalone", "--insecure-http", "--http", "0.0.0.0:4747").start()
+    node = host.node("--insecure-http", "--http", "0.0.0.0:4747").start()
     assert node.request("POST", "/session/code").json()["url"].startswith(f"http://{host.addresses[0]}:4747/#code=")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""The Subsonic API of a standalone node: protocol, library, personal data, access, and the flows of real apps."""
+"""The Subsonic API of a lone node: protocol, library, personal data, access, and the flows of real apps."""
 import io
 import itertools
 import json

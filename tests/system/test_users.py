@@ -46,7 +46,7 @@ def nodes(request, new_module_node):
     """The node that takes a change, and the one that must show it."""
     if request.param == "cluster":
         return Cluster(new_module_node).grow(2)
-    return [new_module_node()] * 2
+    return [new_module_node(standalone=True)] * 2
 
 
 def test_a_new_role_applies_to_open_sessions(nodes):
@@ -206,7 +206,7 @@ def test_inviting_a_node(nodes, new_node):
         assert_problem(answer, 409, "conflict")
         return
     assert answer.status_code == 201, answer.text
-    joiner = new_node("--rpc", "127.0.0.1:0", "--join", answer.json()["token"], standalone=False)
+    joiner = new_node("--rpc", "127.0.0.1:0", "--join", answer.json()["token"])
     assert answer.json()["token"] in answer.json()["command"]
     assert account(joiner, "list") == account(one, "list")
 
