@@ -4,7 +4,7 @@ import math
 
 from retention import steps
 from retention.model import RETENTION_DAYS
-from retention.run import Run
+from retention.run import Run, files_of
 from retention.steps import pick, step
 from retention.world import wait_for_none
 
@@ -13,7 +13,7 @@ STEPS_APART = [steps.upload, steps.replace, steps.remove, steps.empty_trash, ste
 
 
 def expendable(run):
-    return [node for node in run.world.nodes if run.is_healthy() and any(one.stores for one in run.world.others(node))]
+    return [node for node in run.world.nodes if run.is_healthy() and run.world.friends(node)]
 
 
 def before_data_is_lost(run, node):
@@ -22,14 +22,23 @@ def before_data_is_lost(run, node):
     present = run.model.folders[node.name].present.values()
 
     def only_here():
-        elsewhere = set()
-        for other in run.world.others(node):
-            elsewhere.update(other.blobs(), (file.hash for file in run.model.folders[other.name].present.values()))
-        return [claim for claim in run.claims() if claim.file.hash not in elsewhere
-                and not (claim.folder == node.name and claim.file in present)]
+        stored = files_of(name for other in run.world.others(node) for name in other.blobs())
+        elsewhere = stored.union(*(run.model.folders[other.name].present.values() for other in run.world.others(node)))
+        return [claim for claim in run.claims() if claim.file not in elsewhere
+                and not (claim.folder == node.name and claim.file in present)
+                and (claim.folder or run.model.unsatisfied([claim], stored))]
+
+    def is_held(claim):
+        """Repair replaces a folder's copy only after the grace period, and the default is too long to wait for."""
+        in_grace = [] if "--grace" in run.world.common_options else run.world.others(node)
+        if any(claim.file in run.model.folders[other.name].unreadable() for other in in_grace):
+            return False
+        if claim.song:
+            return claim.end == math.inf
+        return claim.until == math.inf or (claim.folder in run.upgraded and run.model.is_original(claim))
 
     run.look(node)
-    wait_for_none(lambda: [claim for claim in only_here() if claim.until == math.inf], "every file has a second copy")
+    wait_for_none(lambda: list(filter(is_held, only_here())), "every file has a second copy")
     if lost := only_here():
         run.note(f"  lost with it: {lost}")
     run.model.data_lost(lost)
@@ -63,8 +72,6 @@ def restore_backup(run, random):
     before_data_is_lost(run, node)
     run.world.restore_backup(node)
     wait_for_none(lambda: not run.world.has_holds(), "a backup from before the upgrade learns the feature level")
-    folder = run.model.folders[node.name]
-    folder.meant.update(set(folder.present) - set(folder.suspect))  # the backup may exclude a path that was erased once
     run.catch_up()
 
 
@@ -83,6 +90,7 @@ def merge_libraries(run, random, apart):
                    if side.model.protects(file) or file in present}
     run.note(f"{apart.nodes[0].name} joins from {'a standalone node' if apart.is_standalone else 'a cluster of one'}")
     run.model.join(friend.model)
+    run.upgraded |= friend.upgraded
     run.world.merge(apart)
     run.catch_up()
     uploaded = {claim.file for claim in run.claims() if claim.song and claim.until == math.inf}

@@ -11,7 +11,9 @@ RETENTION_DAYS = 30
 
 @dataclasses.dataclass
 class Claim:
-    """One reason why a file must be kept: it was acknowledged for a song, or reported as backed up at a path."""
+    """One reason why a file must be kept: it was acknowledged for a song, or reported as backed up at a path.
+
+    Its recording can outlast its bytes: any file with that audio then satisfies the claim."""
 
     file: File
     step: int
@@ -19,12 +21,16 @@ class Claim:
     folder: str = ""  # the name of its node
     path: str = ""
     follows_folder: bool = False  # no upload: the song may have come from a folder's file with these bytes
-    until: float = math.inf  # the first day on which it may be gone
+    until: float = math.inf  # the first day on which these bytes may be gone
+    audio_until: float = 0  # the same for the recording; only a command ends that
+
+    @property
+    def end(self):
+        return max(self.until, self.audio_until)
 
     def __repr__(self):
         reason = f"backed up as {self.folder}:{self.path}" if self.folder else f"acknowledged for {self.song[:4]}"
-        end = "never released" if self.until == math.inf else f"kept until day {self.until}"
-        return f"{self.file}, {reason} in step {self.step}, {end}"
+        return f"{self.file}, {reason} in step {self.step}, bytes until day {self.until}, audio until day {self.end}"
 
 
 @dataclasses.dataclass
@@ -45,7 +51,8 @@ class Folder:
     unscanned: set = dataclasses.field(default_factory=set)  # files written or deleted since the last complete scan
     ever: set = dataclasses.field(default_factory=set)  # each (path, file) that it has had
     suspect: dict = dataclasses.field(default_factory=dict)  # path of a damaged file: the good one
-    meant: set = dataclasses.field(default_factory=set)  # paths that their owner has overwritten and will accept
+    doubtful: set = dataclasses.field(default_factory=set)  # overwritten paths, which the node may find suspect or not
+    flagged: set = dataclasses.field(default_factory=set)  # those of them that it does
     backup: dict = dataclasses.field(default_factory=dict)  # path: (claim, modification time) that a restore must give
     snapshots: list = dataclasses.field(default_factory=list)
 
@@ -54,6 +61,25 @@ class Folder:
 
     def gone(self):
         return {file for _, file in self.history} - {file for _, file in self.kept()}
+
+    def unreadable(self):
+        return {file for _, file in self.ever} - set(self.present.values())
+
+    def versions(self, *paths):
+        return {file for path, file in self.history if path in paths}
+
+    def was_retagged(self, file):
+        return any(other != file and other.sounds_like(file) for _, other in self.ever)
+
+    def follow_moves(self):
+        """A file that left one path and is at another may have taken its earlier versions along."""
+        for source, left in sorted(self.history):
+            if source in self.present and self.present[source].is_version_of(left) and left not in self.unscanned:
+                continue
+            for target, file in self.present.items():
+                if file.is_version_of(left) and self.present.get(source) != left:
+                    self.history |= {(target, one) for one in self.versions(source) if one != self.present.get(source)}
+        self.ever |= self.history
 
     def albums(self):
         """The directories with music, whose companions are backed up."""
@@ -66,7 +92,9 @@ class Model:
     def __init__(self):
         self.day = self.step = 0
         self.claims = []
+        self.has_holds = True  # 0.5.0 promises nothing about a recording beyond its file
         self.folders = collections.defaultdict(Folder)
+        self.offered = set()  # files that a node may have seen
         self.written = set()  # files that any folder has ever had, other than as suspects
         self.in_flight = {}  # file: `until` of a release that some node may not know yet
         self.in_flight_from_folders = {}  # the same for the releases of folders, which spare uploads
@@ -74,10 +102,24 @@ class Model:
         self.unwanted = {}  # file: the days that every node has run since all reasons to keep it ended
 
     def protected(self):
-        return [claim for claim in self.claims if self.day < claim.until and claim.file.content]
+        return [claim for claim in self.claims if self.day < claim.end and claim.file.content]
 
     def protects(self, file):
-        return any(claim.file == file for claim in self.protected())
+        """Its very bytes."""
+        return any(claim.file == file and self.day < claim.until for claim in self.protected())
+
+    def satisfies(self, file, claim):
+        return file == claim.file or (self.day >= claim.until and file.sounds_like(claim.file))
+
+    def unsatisfied(self, claims, files):
+        return [claim for claim in claims if not any(self.satisfies(file, claim) for file in files)]
+
+    def is_original(self, claim):
+        """Whether other audio has overwritten the only file with this recording, so that its folder must hold it."""
+        if not claim.folder or not claim.until < claim.audio_until == math.inf:
+            return False
+        folder = self.folders[claim.folder]
+        return claim.file not in folder.present.values() and not folder.was_retagged(claim.file)
 
     def overdue(self):
         return {file for file, days in self.unwanted.items() if days > RETENTION_DAYS}
@@ -102,11 +144,17 @@ class Model:
             if claim.file == file and applies(claim):
                 claim.until = min(claim.until, self.day + days)
 
+    def _end_audio(self, file, days, applies):
+        for claim in self.claims:
+            if claim.file.sounds_like(file) and applies(claim):
+                claim.audio_until = min(claim.audio_until, self.day + days)
+
     def join(self, other):
         """What one side has released before says nothing about the other side's files."""
         assert self.day == other.day
         self.claims += other.claims
         self.folders.update(other.folders)
+        self.offered |= other.offered
         self.written |= other.written
         self.released |= other.released
         self.unwanted.clear()
@@ -114,13 +162,20 @@ class Model:
     def data_lost(self, claims):
         """These were only in one data folder. The next one starts to count the days of the trash anew."""
         for claim in claims:
-            claim.until = self.day
+            claim.until = claim.audio_until = self.day
         self.unwanted.clear()
+
+    def expire_without_proof(self, upgraded):
+        """A node of 0.6.0 deletes whatever is due in the trash. Only the `upgraded` keep their originals out of it."""
+        for claim in self.protected():
+            if claim.folder and claim.until <= self.day and not (claim.folder in upgraded and self.is_original(claim)):
+                claim.audio_until = self.day
 
     # ---- songs
 
     def offer(self, file):
         """A node may store the file from now on."""
+        self.offered.add(file)
         self.released.discard(file)
         self.unwanted.pop(file, None)
 
@@ -131,9 +186,19 @@ class Model:
         self.claims.append(Claim(file, self.step, song=song, until=min(one.get(file, math.inf) for one in releases),
                                  follows_folder=not uploaded and (file in self.written or not known_to_all)))
 
+    def acknowledge_recording(self, file, song):
+        """The song may keep a file with other tags in place of the upload."""
+        ends = [until for other, until in self.in_flight.items() if other.sounds_like(file)]
+        if self.has_holds:
+            self.claims.append(Claim(file, self.step, song=song, until=0, audio_until=min(ends, default=math.inf)))
+
     def release(self, file, other_songs=()):
         """A conflict can move a file to another id, so this spares only the songs that were seen to have it."""
-        self._release(file, lambda claim: claim.song and claim.song not in other_songs, self.in_flight)
+        def applies(claim):
+            return claim.song and claim.song not in other_songs
+
+        self._release(file, applies, self.in_flight)
+        self._end_audio(file, RETENTION_DAYS, applies)
 
     def _release(self, file, applies, in_flight):
         self._end(file, RETENTION_DAYS, applies)
@@ -144,27 +209,34 @@ class Model:
     def release_all(self):
         for claim in self.claims:
             claim.until = min(claim.until, self.day + RETENTION_DAYS)
+            claim.audio_until = min(claim.audio_until, self.day + RETENTION_DAYS)
 
-    def empty(self, file, from_folder):
-        """Emptying the trash shortens only what was released."""
+    def empty(self, file, from_folder, named):
+        """Emptying the trash shortens only what was released. It gives up a recording only by naming its file."""
         self._end(file, 0, lambda claim: claim.until != math.inf and (claim.song or from_folder))
+        self._end_audio(file, 0, lambda claim: claim.audio_until != math.inf and (claim.song or from_folder))
+        if named and from_folder:
+            self._end_audio(file, 0, lambda claim: claim.folder and claim.until != math.inf)
         self.in_flight[file] = self.day
 
     # ---- folders
 
     def write(self, name, path, file):
+        """Releases the bytes that were there, but not their recording."""
         folder = self.folders[name]
-        old = folder.latest.get(path, file)
+        replaced = folder.versions(path) if path in folder.doubtful else {folder.latest.get(path, file)}
+        is_retag = path in folder.backup and path in folder.present and file.sounds_like(folder.present[path])
         folder.suspect.pop(path, None)
         folder.backup.pop(path, None)
-        if file.damage or any(at == path for at, _ in folder.ever):
-            folder.meant.add(path)
+        was_doubtful = any(at in folder.doubtful for at, one in folder.history if one == file)
+        if file.damage or was_doubtful or (folder.versions(path) and not is_retag):
+            folder.doubtful.add(path)
         folder.ever.add((path, file))
         folder.present[path] = folder.latest[path] = file
         folder.history.add((path, file))
         self.written.add(file)
         self.offer(file)
-        if old != file:
+        for old in replaced - {file}:
             self.release_from_folder(name, old)
         self._changed(name, file)
 
@@ -173,21 +245,48 @@ class Model:
         folder.backup.pop(path, None)
         self._changed(name, folder.suspect.pop(path, folder.present.pop(path)))
 
+    def renamed(self, name, path):
+        """One scan has seen the file of `path` move, so pruning that path gives nothing up."""
+        folder = self.folders[name]
+        folder.history = {(at, file) for at, file in folder.history if at != path}
+
     def damage(self, name, path, file):
         """Releases nothing."""
         folder = self.folders[name]
         folder.suspect[path], folder.present[path] = folder.present[path], file
         folder.history.add((path, file))
         folder.ever.add((path, file))
-        folder.meant.discard(path)
         self.offer(file)
 
     def repaired(self, name, path):
         folder = self.folders[name]
         folder.present[path] = folder.suspect.pop(path)
 
+    def doubt(self, name, path):
+        """The damaged file may take the place of the good one from now on."""
+        if path in self.folders[name].suspect:
+            self.write(name, path, self.folders[name].present[path])
+
+    def give_up(self, name, files):
+        """A command ends the recordings of these files, except at the paths that still have them."""
+        folder = self.folders[name]
+        kept = {(path, file.audio) for path, file in folder.kept()}
+        for file in files:
+            self.release_from_folder(name, file)
+            # The only copy of a retagged file may have spent its 30 days in the trash already.
+            self._end_audio(file, 0 if folder.was_retagged(file) else RETENTION_DAYS,
+                            lambda claim: claim.folder == name and (claim.path, claim.file.audio) not in kept)
+
     def accept(self, name, path):
-        self.write(name, path, self.folders[name].present[path])
+        folder = self.folders[name]
+        self.doubt(name, path)
+        current = folder.latest.get(path)
+        self.give_up(name, {file for file in folder.versions(path) if file != current})
+
+    def accepted(self, name, path):
+        """The node knows of it, and the present version is backed up."""
+        folder = self.folders[name]
+        folder.history = {(at, file) for at, file in folder.history if at != path or file == folder.present[path]}
 
     def erase(self, name, path):
         """Ends every version of the path at once, also under earlier names. Other encodings are not versions."""
@@ -200,11 +299,14 @@ class Model:
             self._end(file, 0, lambda claim: (
                 claim.follows_folder or (claim.song and claim.until != math.inf and claim.file in versions)
                 or (claim.folder == name and (claim.path, claim.file) not in elsewhere)))
+            self._end_audio(file, 0, lambda claim: (
+                claim.audio_until != math.inf if claim.song else claim.folder == name and claim.until != math.inf))
 
     def _changed(self, name, file):
         """A deletion releases nothing, unless one scan sees it together with a retag at another path."""
         folder = self.folders[name]
         folder.unscanned.add(file)
+        folder.follow_moves()
         gone = folder.unscanned & folder.gone()
         for old in gone:
             if old.track and any(map(old.is_version_of, folder.unscanned - gone)):
@@ -228,31 +330,53 @@ class Model:
         folder = self.folders[name]
         file = folder.present[path]
         folder.latest = {at: one for at, one in folder.latest.items() if one != file or at in folder.present}
-        folder.history = {(at, one) for at, one in folder.history if at != path or not one.is_retag_of(file)}
+        folder.doubtful.discard(path)
         active = {(claim.folder, claim.path, claim.file): claim for claim in self.claims if claim.until == math.inf}
         if not (claim := active.get((name, path, file))):
             self.claims.append(claim := Claim(file, self.step, folder=name, path=path))
         folder.backup[path] = claim, modified
+        if file.audio and self.has_holds:
+            claim.audio_until = math.inf
+            self._end_audio(file, 0, lambda earlier: earlier.folder == name and earlier.until != math.inf)
+
+    def retags_proved(self, name, path):
+        """Nothing keeps the versions with the audio of the backed-up one, or a companion's, beyond their 30 days."""
+        folder = self.folders[name]
+        if not (file := folder.present[path]).damage:
+            folder.history -= {(path, one) for one in folder.versions(path) - {file}
+                               if one.audio == file.audio and not one.damage}
 
     def take_snapshot(self, name, time):
         folder = self.folders[name]
         folder.snapshots.append(Snapshot(self.day, time, dict(folder.backup), set(folder.present)))
 
     def prune(self, name):
-        for file in self.folders[name].gone():
+        """Gives up the deleted paths, which for the node include those that it has not seen come back."""
+        folder = self.folders[name]
+        seen = {path for path, file in folder.present.items() if file not in folder.unscanned}
+        for file in folder.gone():
             self.release_from_folder(name, file)
-
-    def forget(self, name):
-        """The songs of its present files stay."""
-        for path in list(self.folders[name].suspect):
-            self.accept(name, path)
-        self.folders[name].backup.clear()
-        self.folders[name].snapshots.clear()
-        self.prune(name)
-        for file in self.folders[name].present.values():
-            self._end(file, RETENTION_DAYS, lambda claim: claim.folder == name)
+        self.give_up(name, {file for path, file in folder.history if path not in seen} & folder.gone())
 
     def pruned(self, name):
         """The file list has no deleted files any more."""
         folder = self.folders[name]
-        folder.latest, folder.history = folder.present | folder.suspect, folder.kept()
+        folder.latest = folder.present | folder.suspect
+        folder.history = {(path, file) for path, file in folder.history if path in folder.present}
+
+    def forget(self, name):
+        """The songs of its present files stay."""
+        folder = self.folders[name]
+        for path in list(folder.suspect):
+            self.doubt(name, path)
+        folder.backup.clear()
+        folder.snapshots.clear()
+        self.give_up(name, folder.gone())
+        for claim in (claim for claim in self.claims if claim.folder == name):
+            claim.until = min(claim.until, self.day + RETENTION_DAYS)
+            if claim.audio_until == math.inf:
+                claim.audio_until = claim.until
+
+    def forgotten(self, name):
+        self.pruned(name)
+        self.folders[name].history = self.folders[name].kept()

@@ -1,14 +1,22 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """One seed's cluster, model and log, and the checks that compare them."""
+import collections
 import contextlib
+import functools
 import time
 
 from kadenza import BINARY, wait_until
 from retention.model import Model
 from retention.pool import digest, pool
-from retention.world import Refused, call, items, trash, tree, wait_for_none
+from retention.world import Refused, call, items, keeps_originals, trash, tree, wait_for_none
 
 RECOVERED = "Kadenza recovered/"  # where a restore puts the files that no entry of the list names
+# The share of steps that may be refused: of those on a healthy cluster, and of all.
+REFUSED_WHILE_HEALTHY, REFUSED_IN_ALL = 1 / 5, 1 / 3
+
+
+def files_of(hashes):
+    return {pool()[name] for name in hashes if name in pool()}
 
 
 def listing(node):
@@ -24,17 +32,23 @@ class Run:
     def __init__(self, world):
         self.world, self.model = world, Model()
         self.log, self.began = [], time.monotonic()
-        self.upgrading = bool(self.old_nodes())
-        self.covered = set()  # while upgrading: the hashes that an upgraded node has stored
+        self.model.has_holds = not self.old_nodes() or world.has_holds()
+        self.covered = set()  # until there are holds: the hashes that an upgraded node has stored
+        # The folders that do not leave originals in the trash, where 0.6.0 put them.
+        self.upgraded = {node.name for node in world.others(*self.old_nodes())}
+        self.performed, self.refused = collections.Counter(), collections.Counter()  # by whether the cluster was whole
 
     def note(self, text):
         self.log.append(f"{time.monotonic() - self.began:6.1f} s  day {self.model.day:3}  {self.model.step:2}. {text}")
 
     def perform(self, step, *arguments):
         self.model.step += 1
+        whole = self.world.is_whole
+        self.performed[whole] += 1
         try:
             step(self, *arguments)
         except Refused as refusal:
+            self.refused[whole] += 1
             self.note(f"  refused: {refusal}")
         self.check_bytes()
 
@@ -42,7 +56,12 @@ class Run:
         return [node for node in self.world.nodes if node.binary != BINARY]
 
     def is_healthy(self):
-        return self.world.is_whole and self.world.has_holds()
+        return self.world.is_whole and not self.world.full and self.world.has_holds()
+
+    def allow_for_old_nodes(self):
+        """Call it when time or a person may have expired a part of the trash."""
+        if self.old_nodes():
+            self.model.expire_without_proof(self.upgraded)
 
     def look(self, node):
         self.world.settle(node)
@@ -56,55 +75,57 @@ class Run:
     # ---- folders
 
     def read_status(self, node):
-        """Tells the model what is reported as backed up; returns the coverage of the other files."""
+        """Tells the model what is reported as backed up; returns what is wrong with the other files."""
         status, rest, folder = node.disk.status(), {}, self.model.folders[node.name]
+        copied = set().union(*(friend.blobs() for friend in self.world.others(node)))
+        folder.flagged = {path for path in folder.doubtful & set(folder.present) if status.get(path, {}).get("suspect")}
         for path, file in folder.present.items():
             entry = status.get(path, {})
-            if entry.get("suspect", False) != (path in folder.suspect):
-                rest[path] = "suspect" if entry.get("suspect") else "not suspect"
-            elif path in folder.suspect:
+            suspect = entry.get("suspect", False)
+            exact = not suspect and (entry.get("coverage"), entry.get("size")) == ("exact", len(file.content))
+            if suspect != (path in folder.suspect or path in folder.flagged):
+                rest[path] = "suspect" if suspect else "not suspect"
                 continue
-            elif (entry.get("coverage"), entry.get("size")) == ("exact", len(file.content)):
+            if exact:
                 self.model.backed_up(node.name, path, (node.disk.root / path).stat().st_mtime_ns)
-            elif path.split("/")[0] in folder.albums():
+                if node not in self.old_nodes():
+                    self.model.retags_proved(node.name, path)
+            if not file.audio and path.split("/")[0] not in folder.albums():
+                continue
+            if not exact and not suspect:
                 rest[path] = entry.get("coverage")
+            elif file.content and file.hash not in copied:
+                rest[path] = "on no other node"
         return rest
 
-    def scan_and_accept(self, node):
-        """Overwriting a song with a shorter one looks like damage, so its owner says that it was meant."""
-        folder, problem = self.model.folders[node.name], node.disk.scan()
-        if problem or not folder.meant or node in self.old_nodes():
-            return problem
-        for path in sorted(folder.meant & set(folder.present)):
-            node.disk.accept(path)
-        folder.meant.clear()
-        return node.disk.scan()
-
     def scan(self, node, wait=True):
+        """While a friend is online with space, every file must get backed up. Earlier releases do not promise that."""
         if node not in self.world.running or not self.model.folders[node.name].albums():
             return
-        if self.world.is_whole:
-            wait_for_none(lambda: self.scan_and_accept(node), f"{node.name} scans its folder")
-        elif problem := self.scan_and_accept(node):
+        is_old = node in self.old_nodes()
+        if self.world.is_whole and not is_old:
+            wait_for_none(node.disk.scan, f"{node.name} scans its folder")
+        elif problem := node.disk.scan():
             self.note(f"  the scan is incomplete: {problem}")
             return
         self.model.scanned(node.name)
-        wait = wait and any(other.stores and other is not node for other in self.world.group(node))
-        if wait and self.is_healthy():
+        wait = wait and set(self.world.friends(node)) & set(self.world.group(node)) - set(self.world.full)
+        if wait and self.is_healthy() and not is_old:
             wait_for_none(lambda: self.read_status(node), f"the folder of {node.name} is backed up")
             self.model.take_snapshot(node.name, self.world.now())
-        elif wait:
-            with contextlib.suppress(TimeoutError):  # nothing promises a backup now
+            return
+        if wait:
+            with contextlib.suppress(TimeoutError):  # its file list may be out of reach
                 wait_until(lambda: not {"pending", "unknown"} & set(self.read_status(node).values()), "backed up", 4)
         if rest := self.read_status(node):
             self.note(f"  not backed up on {node.name}: {rest}")
 
     def catch_up(self):
         self.world.connect()
-        if self.upgrading and self.world.is_whole and not self.old_nodes():
+        if not self.model.has_holds and self.world.is_whole and not self.old_nodes():
             wait_for_none(lambda: not self.world.has_holds(), "the feature level rises")
             self.model.claims = self.claims()
-            self.upgrading = False
+            self.model.has_holds = True
             for node in self.world.nodes:
                 node.disk.must_add = True  # for the companions
                 self.model.folders[node.name].backup.clear()
@@ -114,46 +135,72 @@ class Run:
     # ---- checks
 
     def claims(self):
-        if not self.upgrading:
+        if self.model.has_holds:
             return self.model.protected()
         self.covered.update(*(node.blobs() for node in self.world.others(*self.old_nodes()) if node.stores))
         return [claim for claim in self.model.protected() if claim.file.hash in self.covered]
 
     def check_bytes(self):
         """Needs no running node and no command, so it follows every step, on any release."""
-        in_folders = {file.hash for folder in self.model.folders.values() for file in folder.present.values()}
-        claims, existing = self.claims(), self.world.stored() | in_folders
-        lost = [claim for claim in claims if claim.file.hash not in existing]
+        in_folders = {file for folder in self.model.folders.values() for file in folder.present.values()}
+        lost = self.model.unsatisfied(self.claims(), files_of(self.world.stored()) | in_folders)
         assert not lost, f"no disk has these files any more: {lost}"
 
-    def fetch(self, node, wanted):
-        """Yields what the product's commands return for the hashes that are still `wanted`."""
+    def check_most_steps_succeeded(self):
+        assert self.refused[True] <= REFUSED_WHILE_HEALTHY * self.performed[True], "a healthy cluster refuses too much"
+        assert self.refused.total() <= REFUSED_IN_ALL * self.performed.total(), "too many steps were refused"
+
+    def fetch_backup(self, node, source, is_wanted):
+        """Yields the folder's originals and its last versions, as long as one of its files is wanted."""
+        folder = self.model.folders[source.name]
+        reader = next((one for one in (node, source) if keeps_originals(one.binary)), None)
+        if source.disk.id and reader and any(map(is_wanted, folder.gone() - set(folder.latest.values()))):
+            yield from self.world.restored(reader, "folder", "restore", source.disk.id, "--originals").values()
+            reader = None
+        if source.disk.id and any(is_wanted(file) for _, file in folder.history):
+            yield from self.world.restored(node, "folder", "restore", source.disk.id).values()
+        if source.disk.id and reader and any(is_wanted(file) for _, file in folder.history):
+            yield from self.world.restored(reader, "folder", "restore", source.disk.id, "--originals").values()
+
+    def fetch(self, node, is_wanted):
+        """Yields what the product's commands return for the files that are still wanted."""
         songs = listing(node)
         for song, (file, *_) in songs.items():
-            if file.hash in wanted:
+            if is_wanted(file):
                 yield node.audio(song).content
-        if entries := [entry["id"] for entry in trash(node) if entry["hash"] in wanted]:
+        if entries := [entry["id"] for entry in trash(node) if is_wanted(pool()[entry["hash"]])]:
             yield from self.world.restored(node, "trash", "restore", *entries).values()
         for source in self.world.nodes:
-            if source.disk.id and any(file.hash in wanted for _, file in self.model.folders[source.name].history):
-                yield from self.world.restored(node, "folder", "restore", source.disk.id).values()
+            yield from self.fetch_backup(node, source, is_wanted)
         for song, (_, *alternates) in songs.items():
-            for file in (file for file in alternates if file.hash in wanted):
+            for file in filter(is_wanted, alternates):
                 self.note(f"  {node.name} chooses {file} for {song[:4]} to fetch it")
                 call(node, "POST", f"/songs/{song}/alternates/{file.hash}/choose")
                 yield node.audio(song).content
 
-    def check_fetchable(self, node):
-        wanted = {claim.file.hash for claim in self.claims()}
-        self.note(f"  {node.name} must return {len(wanted)} files")
-
+    def wait_fetched(self, claims, fetch, what):
         def unfetched():
             self.check_bytes()
-            for content in self.fetch(node, wanted):
-                wanted.discard(digest(content))
-            return [claim for claim in self.claims() if claim.file.hash in wanted]
+            for content in fetch(lambda file: any(self.model.satisfies(file, claim) for claim in claims)):
+                claims[:] = self.model.unsatisfied(claims, files_of([digest(content)]))
+            return claims
 
-        wait_for_none(unfetched, f"a command on {node.name} returns each protected file")
+        if claims:
+            wait_for_none(unfetched, what)
+
+    def check_originals(self, node):
+        """An overwritten recording is part of its folder's backup. In the trash, a node of 0.6.0 would expire it."""
+        for source in self.world.others(*self.old_nodes()):
+            claims = [claim for claim in self.claims() if claim.folder == source.name and self.model.is_original(claim)]
+            if keeps_originals(source.binary):
+                self.wait_fetched(claims, functools.partial(self.fetch_backup, node, source),
+                                  f"the backup of {source.name} has its originals")
+            self.upgraded.add(source.name)
+
+    def check_fetchable(self, node):
+        self.note(f"  {node.name} must return {len({claim.file for claim in self.claims()})} files")
+        self.wait_fetched(self.claims(), functools.partial(self.fetch, node),
+                          f"a command on {node.name} returns each protected file")
         for source in self.world.nodes:
             self.check_restore(node, source)
 
@@ -177,8 +224,8 @@ class Run:
 
     def copies(self, files):
         """Without covers, which the library keeps for 30 days after their last use."""
-        files = [file for file in files if file.extension != "jpg"]
-        return [(node.name, file) for node in self.world.nodes for file in files if file.hash in node.blobs()]
+        files = {file for file in files if file.extension != "jpg"}
+        return [(node.name, file) for node in self.world.nodes for file in files & files_of(node.blobs())]
 
     def check_trash(self):
         """A file that nothing keeps any more is in every node's trash, where its days are counted."""
@@ -198,9 +245,11 @@ class Run:
     def state(self):
         lines = []
         for node in self.world.nodes:
-            lines += [f"{node.name} stores {sorted(file for file in pool().values() if file.hash in node.blobs())}",
+            lines += [f"{node.name} stores {sorted(files_of(node.blobs()))}",
                       f"  folder {self.model.folders[node.name].present}"]
             if node in self.world.running and node.process.poll() is None:
                 lines += [f"  song {song[:4]} {files}" for song, files in listing(node).items()]
                 lines += [f"  trash {pool()[one['hash']]} {one['cause']} {one.get('path', '')}" for one in trash(node)]
+                with contextlib.suppress(Refused):
+                    lines += [f"  status {entry}" for entry in (node.disk.status() if node.disk.id else {}).values()]
         return lines

@@ -3,11 +3,12 @@
 import math
 
 from retention.model import RETENTION_DAYS
-from retention.pool import TRACKS, companions, digest, pool, tunes
+from retention.pool import TRACKS, companions, digest, every_format, pool, retags, tunes
 from retention.run import RECOVERED, listing
-from retention.world import Refused, call, control, items, trash, wait_for_none
+from retention.world import TIMEOUT, Refused, call, control, items, trash, wait_for_none
 
 STEPS = {}  # function(run, random): weight
+AS_THE_COMMAND = {"match": "recording"}  # what `kadenza upload` sends
 
 
 class Impossible(Exception):
@@ -49,11 +50,10 @@ def release(run, songs, song, files):
         run.model.release(file, [other for other in songs if other != song and file in songs[other]])
 
 
-def acknowledge(run, song, uploaded=True):
+def acknowledge(run, song, file, uploaded=True):
     """Release 0.5.0 lets an upload join the song of a folder's file, and go with it."""
-    file = pool()[song["audio_hash"]]
-    run.note(f"  {song['id'][:4]} plays {file}")
-    run.model.acknowledge(file, song["id"], run.is_healthy(), uploaded and not run.upgrading)
+    run.note(f"  {song[:4]} plays {file}")
+    run.model.acknowledge(file, song, run.is_healthy(), uploaded and run.model.has_holds)
 
 
 def check_dropped(run, node, song, file):
@@ -61,23 +61,59 @@ def check_dropped(run, node, song, file):
         wait_for_none(lambda: file in listing(node).get(song, [])[1:], f"{file} is no alternate of {song[:4]}")
 
 
-@step(14)
-def upload(run, random):
-    node, songs = look(run, random)
-    file, flags = pick(random, tunes()), pick(random, [{}, {}, {"update": 1}, {"restore": 1}])
+def upload_file(run, node, songs, file, flags):
+    """Any success protects the recording, unless it says that the file was skipped."""
     run.note(f"{node.name} uploads {file} {' '.join(flags)}")
+    was_offered = file in run.model.offered
     run.model.offer(file)
     upgradable = [song for song, (old, *_) in songs.items()
-                  if "update" in flags and (old.track, old.extension, file.extension) == (file.track, "mp3", "flac")]
+                  if "update" in flags and file.is_lossless and not old.is_lossless]
     try:
-        result = call(node, "POST", "/songs", data=file.content, params=flags)
-        stored = result["song"]["audio_hash"] == file.hash and not result.get("removed")
-        upgradable = [song for song in upgradable if stored and song == result["song"]["id"]]
+        result = call(node, "POST", "/uploads/songs" if "match" in flags else "/songs", data=file.content, params=flags)
+        song, playing = result["song"]["id"], pool()[result["song"]["audio_hash"]]
+        upgradable = [song] if song in upgradable and playing == file and not result["removed"] else []
     finally:
-        for song in upgradable:
-            release(run, songs, song, songs[song][:1])
-    if stored:
-        acknowledge(run, result["song"])
+        for upgraded in upgradable:
+            release(run, songs, upgraded, songs[upgraded][:1])
+    if result["removed"]:
+        assert "restore" not in flags and song not in songs, result
+        run.note("  skipped: its song was removed")
+    elif playing == file or result["added"]:
+        acknowledge(run, song, file)
+    elif playing.sounds_like(file) or result["same_audio"]:
+        run.note(f"  {song[:4]} has its audio")
+        run.model.acknowledge_recording(file, song)
+    elif playing.recording == file.recording or playing.damage:
+        run.note(f"  skipped: {song[:4]} plays another encoding, {playing}")
+    else:
+        # By default, names alone identify a song. Nor does an upload undo a replacement.
+        assert "match" not in flags or was_offered, f"{playing} is another recording"
+        run.note(f"  skipped: {song[:4]} plays {playing}")
+
+
+def upload_through(run, node, file, flags):
+    """A healthy cluster must not refuse it for long."""
+    def attempt():
+        upload_file(run, node, run.look(node), file, flags)
+
+    if run.is_healthy():
+        wait_for_none(attempt, "the upload succeeds")
+    else:
+        attempt()
+
+
+@step(14)
+def upload(run, random):
+    flags = pick(random, [{}, {}, {"update": 1}, {"restore": 1}]) | pick(random, [{}, *[AS_THE_COMMAND] * 3])
+    upload_through(run, pick(random, run.world.running), pick(random, tunes()), flags)
+
+
+@step(4)
+def upload_retagged_copy(run, random):
+    """Of a folder's file, which may be the only one with that audio."""
+    *_, original = pick_present(run, random)
+    file = pick(random, (file for file in retags(original) if file.track and not file.damage))
+    upload_through(run, pick(random, run.world.running), file, AS_THE_COMMAND)
 
 
 @step(7)
@@ -88,7 +124,8 @@ def replace(run, random):
     run.note(f"{node.name} replaces {old} of {song[:4]} with {file}")
     run.model.offer(file)
     release(run, songs, song, [old])
-    acknowledge(run, call(node, "POST", "/songs", data=file.content, params={"replace": song})["song"])
+    call(node, "POST", "/songs", data=file.content, params={"replace": song})
+    acknowledge(run, song, file)
     check_dropped(run, node, song, old)
     if random.random() < 0.2 and run.is_healthy() and run.model.protects(old):
         run.note(f"{node.name} reverts that")
@@ -99,11 +136,12 @@ def replace(run, random):
 @step(3)
 def revert(run, random):
     node, songs = look(run, random)
-    replaced = {claim.song for claim in run.model.claims if claim.song in songs and claim.file != songs[claim.song][0]}
+    replaced = {claim.song for claim in run.model.claims
+                if claim.song in songs and claim.until and claim.file != songs[claim.song][0]}
     song = pick(random, sorted(replaced))
     run.note(f"{node.name} reverts {songs[song][0]} of {song[:4]}")
     release(run, songs, song, songs[song][:1])
-    acknowledge(run, call(node, "POST", f"/songs/{song}/revert-audio"), uploaded=False)
+    acknowledge(run, song, pool()[call(node, "POST", f"/songs/{song}/revert-audio")["audio_hash"]], uploaded=False)
 
 
 @step(2)
@@ -130,7 +168,8 @@ def remove(run, random):
 def bring_back(run, node, song, file, path):
     """A file that was never protected gains nothing: its only copy may be in a folder."""
     run.model.offer(file)
-    claims, healthy = [claim for claim in run.claims() if claim.file == file], run.is_healthy()
+    claims = [claim for claim in run.claims() if claim.file == file and run.model.day < claim.until]
+    healthy = run.is_healthy()
 
     def request():
         answer = call(node, "POST", path)
@@ -195,9 +234,30 @@ def empty_entry(run, node, songs, entry):
     if entry["cause"] == "unlisted":
         release(run, songs, None, [file])
     if not entry["foreign"]:
-        run.model.empty(file, from_folder=bool(entry.get("folder")))
-    if skipped := call(node, "POST", "/trash/empty", json={"ids": [entry["id"]]})["skipped"]:
-        raise Refused(skipped)
+        run.model.empty(file, from_folder=bool(entry.get("folder")), named=True)
+    result = node.cli("trash", "empty", entry["id"], "--yes", timeout=TIMEOUT)
+    assert result.returncode in (0, 1, 3), result
+    if result.returncode and not entry["foreign"]:
+        raise Refused(result.stdout + result.stderr)
+
+
+def empty_all(run, node):
+    """Without ids, which is no consent to lose a recording. Returns what the command prints."""
+    run.look(node)
+    run.note(f"{node.name} empties the trash")
+    before = trash(node)
+    result = node.cli("trash", "empty", "--yes", timeout=TIMEOUT)
+    assert result.returncode in (0, 1, 3), result
+    for entry in before:
+        if not entry["foreign"] and entry["cause"] != "unlisted":
+            run.model.empty(pool()[entry["hash"]], from_folder=bool(entry.get("folder")), named=False)
+    run.allow_for_old_nodes()
+    return result.stdout + result.stderr
+
+
+@step(4)
+def empty_whole_trash(run, random):
+    empty_all(run, pick(random, filter(trash, run.world.running)))
 
 
 @step(4)
@@ -213,9 +273,13 @@ def pick_path(random, file):
     return f"{pick(random, ['Tides', 'Tides', 'Copy'])}/{number if file.track else file.recording}.{file.extension}"
 
 
+def present_files(run):
+    return [(node, path, file) for node in run.world.nodes
+            for path, file in sorted(run.model.folders[node.name].present.items())]
+
+
 def pick_present(run, random):
-    return pick(random, ((node, path, file) for node in run.world.nodes
-                         for path, file in sorted(run.model.folders[node.name].present.items())))
+    return pick(random, present_files(run))
 
 
 def write(run, node, path, file):
@@ -231,7 +295,7 @@ def scan(run, random, node):
 @step(16)
 def add_file(run, random):
     node = pick(random, (node for node in run.world.nodes if not node.disk.is_dead))
-    file = pick(random, tunes())
+    file = pick(random, tunes() if random.random() < 0.8 else every_format())
     write(run, node, pick_path(random, file), file)
     scan(run, random, node)
 
@@ -255,8 +319,18 @@ def copy_a_friends_file(run, random):
 @step(8)
 def retag_file(run, random):
     node, path, old = pick_present(run, random)
-    write(run, node, path, pick(random, filter(old.is_retag_of, tunes() + companions())))
+    write(run, node, path, pick(random, retags(old)))
     scan(run, random, node)
+
+
+@step(3)
+def retag_a_copy(run, random):
+    """The two paths have shared a hold, which the first one still needs."""
+    node, path, file = pick(random, (one for one in present_files(run) if one[2].track and retags(one[2])))
+    copy = f"Copy {run.model.step}/{path.rpartition('/')[2]}"
+    for version in (file, pick(random, retags(file))):
+        write(run, node, copy, version)
+        run.scan(node)
 
 
 @step(5)
@@ -264,10 +338,12 @@ def move_file(run, random):
     """Onto a free path, over another file, or swapping names with it."""
     node, path, file = pick_present(run, random)
     target = pick(random, {pick_path(random, file)} - {path})
-    other = run.model.folders[node.name].present.get(target)
+    folder = run.model.folders[node.name]
+    other = folder.present.get(target)
+    is_rename = (run.is_healthy() and node not in run.old_nodes() and path in folder.backup
+                 and path not in folder.suspect and not folder.versions(target))
     run.note(f"{node.name}:{path} moves to {target}")
-    if path in run.model.folders[node.name].suspect:
-        run.model.accept(node.name, path)
+    run.model.doubt(node.name, path)
     run.model.write(node.name, target, file)
     run.model.delete(node.name, path)
     (node.disk.root / target).parent.mkdir(parents=True, exist_ok=True)
@@ -275,6 +351,8 @@ def move_file(run, random):
     if other and random.random() < 0.5:
         write(run, node, path, other)
     scan(run, random, node)
+    if is_rename and file.track:
+        run.model.renamed(node.name, path)
 
 
 @step(6)
@@ -304,7 +382,7 @@ def forget_folder(run, node):
     run.note(f"{node.name} removes its folder with --forget")
     run.model.forget(node.name)
     control(node, "folder.remove", folder=node.disk.id, forget=True)
-    run.model.pruned(node.name)
+    run.model.forgotten(node.name)
     node.disk.id = None
 
 
@@ -392,11 +470,15 @@ def reunite(run, random):
     run.catch_up()
 
 
-def upgrade(run, random):
-    node = pick(random, run.old_nodes())
+def upgrade_node(run, node):
     run.note(f"{node.name} is upgraded")
+    run.model.unwanted.clear()  # it releases its overwritten files anew
     run.world.upgrade(node)
     run.catch_up()
+
+
+def upgrade(run, random):
+    upgrade_node(run, pick(random, run.old_nodes()))
 
 
 def pass_days(run, random, days):
@@ -404,7 +486,9 @@ def pass_days(run, random, days):
     if healthy := run.is_healthy():
         run.catch_up()
         run.check_trash()
+        run.check_originals(pick(random, run.world.nodes))
     run.model.pass_days(days, on_every_node=healthy)
+    run.allow_for_old_nodes()
     run.world.pass_days(days)
     if healthy:
         run.check_trash()
@@ -415,7 +499,8 @@ def pass_days(run, random, days):
 @step(4)
 def days_pass(run, random):
     """Often up to the last day on which a released file must be there."""
-    left = min((claim.until for claim in run.model.protected()), default=math.inf) - run.model.day
+    ends = [end for claim in run.model.protected() for end in (claim.until, claim.end) if end > run.model.day]
+    left = min(ends, default=math.inf) - run.model.day
     pass_days(run, random, pick(random, [2, RETENTION_DAYS + 1, left - 1 if 1 < left < math.inf else 2]))
 
 

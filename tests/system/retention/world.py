@@ -2,6 +2,7 @@
 """Real nodes with music disks, a network that splits, and a calendar."""
 import base64
 import contextlib
+import functools
 import json
 import os
 import shutil
@@ -12,7 +13,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from cluster import Cluster, Partition, base32, id_of, invite, live_contacts, usable_members
+from cluster import Cluster, Partition, base32, id_of, live_contacts, usable_members
 from hosts import faketime
 from kadenza import BINARY, wait_until
 
@@ -57,6 +58,12 @@ def command(node, *arguments):
     if result.returncode:
         raise Refused(result.stdout + result.stderr)
     return json.loads(result.stdout)
+
+
+@functools.cache
+def keeps_originals(binary):
+    """Whether the release has `folder restore --originals`."""
+    return b"--originals" in subprocess.check_output([binary, "folder", "restore", "--help"])
 
 
 def call(node, method, path, **options):
@@ -109,6 +116,12 @@ def wait_for_none(problems, what):
     with contextlib.suppress(TimeoutError):
         wait_until(solved, what, TIMEOUT)
     assert not last, f"not within {TIMEOUT} s: {what}: {last}"
+
+
+def is_listening(node):
+    """Far cheaper to poll than a request."""
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", node.port)) == 0
 
 
 def uptime_ms(node, add=0):
@@ -171,7 +184,8 @@ class MusicDisk:
         folder = wait_until(ended, f"{self.node.name} ends its scan", TIMEOUT)
         if (folder.get("problem") or {}).get("message_id") == "folder_only_strays" and not full:
             return self.scan(full=True)  # as that message advises
-        failures = [warning for warning in folder["warnings"] if "inotify" not in warning["detail"]]
+        failures = [warning for warning in folder["warnings"]
+                    if "inotify" not in warning["detail"] and warning.get("message_id") != "folder_owner_disabled"]
         return folder.get("problem") or failures
 
     def accept(self, path):
@@ -190,18 +204,22 @@ class World(Cluster):
         self.day = 0
         self.running = []
         self.away = None  # the node that is cut off from the others
+        self.full = []  # the nodes that have no space left
+        # A short grace period lets absences outlast it, and makes repair frequent.
+        self.common_options = ["--grace", "5s", "--threads", "1"]
         self.backups = {}  # node: its archive, and the id that its folder had
         self._partition = contextlib.ExitStack()
 
     def _new_machine(self, options, binary):
-        # A short grace period lets absences outlast it, and makes repair frequent.
-        node = self.add("--grace", "5s", "--threads", "1", *options, start=False, through_a_way=True, token="later")
+        node = self.add(*self.common_options, *options, start=False, through_a_way=True, token="later")
         node.member_options = [option for option in node.options if option not in ("--join", "later")]
         node.binary, node.stores, node.disk = binary, "--no-replicas" not in options, MusicDisk(node)
         return node
 
     def _enrol(self, node):
-        node.options = node.member_options + (["--join", invite(self.running[0])] if self.running else [])
+        node.options = list(node.member_options)
+        if self.running:
+            node.options += ["--join", control(self.running[0], "invite", name="", expires_seconds=3600)["token"]]
         self.start(node)
         id_of(node)
         self.connect()
@@ -232,6 +250,7 @@ class World(Cluster):
             node.command_prefix = [*faketime(self.folder.parent), f"FAKETIME=+{self.day + 1}d"]
             node.launch()
         for node in nodes:
+            wait_until(lambda: is_listening(node) or node.process.poll() is not None, f"{node.name} listens", TIMEOUT)
             wait_until(node.is_ready, f"{node.name} is ready", TIMEOUT)
         self.running = [node for node in self.nodes if node in nodes or node in self.running]
 
@@ -265,7 +284,7 @@ class World(Cluster):
     def back_up(self, node):
         """As docs/operations/nodes.md says. tar exits with 1 if a running node changes a file."""
         archive = node.home / "backup.tar"
-        left_out = ["library.db*", "search", "cache", "transcodes", "invitations", "account-invitations"]
+        left_out = ["library.db*", "search", "cache", "transcodes", "invitations", "account-invitations", "ballast"]
         result = subprocess.run(["tar", "--create", "--file", archive, "--directory", node.data,
                                  *(f"--exclude=./{name}" for name in left_out), "."], capture_output=True)
         assert result.returncode in (0, 1), result.stderr
@@ -284,6 +303,22 @@ class World(Cluster):
             wait_for_none(lambda: not control(node, "folder.remove", folder=folder, forget=True), "it is forgotten")
         node.disk.must_add = folder != node.disk.id
 
+    def fill(self, nodes):
+        """Their capacity becomes what they store."""
+        for node in nodes:
+            self.stop(node)
+            node.options += ["--capacity", str(1 + sum(blob.stat().st_size for blob in node.blobs().values()))]
+        self.full = nodes
+        self.start(*nodes)
+        self.connect()
+
+    def make_space(self):
+        nodes, self.full = self.full, []
+        for node in nodes:
+            self.stop(node)
+            del node.options[-2:]
+        self.start(*nodes)
+
     def cut_off(self, node):
         self.away = node
         self._partition.enter_context(Partition([node], self.others(node)))
@@ -295,6 +330,10 @@ class World(Cluster):
     @property
     def is_whole(self):
         return not self.away and self.running == self.nodes
+
+    def friends(self, node):
+        """The nodes that can back up this one's folder."""
+        return [other for other in self.others(node) if other.stores]
 
     def group(self, node):
         """The running nodes on this one's side of the partition."""
@@ -311,9 +350,10 @@ class World(Cluster):
         """Waits until each node reaches those of its group that store; the others are in no routing table."""
         def unreached(node):
             wanted = {id_of(other) for other in self.group(node) if other.stores and other is not node}
-            return wanted and wanted - (usable_members(node) & live_contacts(node))
+            return wanted and (wanted - usable_members(node) or wanted - live_contacts(node))
 
-        wait_for_none(lambda: [node.name for node in self.running if unreached(node)], "the nodes reach each other")
+        for node in self.running:
+            wait_for_none(functools.partial(unreached, node), f"{node.name} reaches the other nodes")
 
     def has_holds(self):
         if self.is_standalone:
