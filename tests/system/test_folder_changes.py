@@ -8,6 +8,7 @@ import random
 import pytest
 from fixtures import collection, mp3
 from kadenza import wait_until
+from listening import User
 from mutagen.flac import FLAC
 from retention.pool import digest, flac
 from retention.world import command, control, trash, tree, wait_for_none
@@ -134,6 +135,7 @@ def test_the_folder_of_a_disabled_account_is_backed_up(world):
     ana, ben = world.join(), world.join()
     files = album("Tides", 10)
     back_up(ana, files)
+    User.create(ana, "eva", "admin")
     command(ana, "account", "disable", "admin")
     files["Tides/4.mp3"] = mp3.tune(20, title="Later", artist="Ana")
     ana.disk.write("Tides/4.mp3", files["Tides/4.mp3"])
@@ -153,7 +155,7 @@ def test_files_are_backed_up_while_the_media_process_cannot_run(world):
     tides, live = album("Tides", 10, genre="Folk"), album("Live", 20)
     for path, content in (tides | live).items():
         ana.disk.write(path, content)
-    ana.command_prefix = [*filtered("seccomp:ENOSYS", f"prctl:EINVAL:0={PR_SET_SECCOMP}"), *ana.command_prefix]
+    ana.command_prefix += filtered("seccomp:ENOSYS", f"prctl:EINVAL:0={PR_SET_SECCOMP}")
     ana.start()
     wait_for_none(lambda: not command(ana, "folder", "status", "--check"), "the folder is backed up")
     assert flagged(ana, "song") == [] and flagged(ana, "changed") == sorted(tides)
