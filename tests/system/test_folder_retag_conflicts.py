@@ -28,6 +28,7 @@ def test_a_rip_is_retagged_to_an_album_that_the_library_has(new_node, tmp_path, 
         mp3s[users[owner].request("POST", "/songs", data=tune).json()["song"]["id"]] = tune
         unknown = {"title": f"Rip {title}", "artist": "Unknown Artist", "album": "Unknown Album"}
         path.write_bytes(flac(number, track=track, **unknown))
+        collection.retag(path, tracknumber=track)
     folder(node, "add", music, "--owner", "ana")
     rips = {path: collection.songs(node)[f"Rip {path.stem}"] for path in names}
     ben, everything = users["ben"], [song["id"] for song in rips.values()] + list(mp3s)
