@@ -131,6 +131,40 @@ def test_a_flacs_frames_are_checked_and_its_retag_is_no_damage(world):
     assert collection.songs(ana)["Long 1"]["genres"] == ["Folk"]
 
 
+def test_a_recording_is_kept_whatever_seems_to_stand_for_it(world, tmp_path):
+    ana, ben = world.join(), world.join()
+    ana.disk.id = command(ana, "folder", "add", ana.disk.root, "--all-files")["id"]
+    collection.wav(source := tmp_path / "a.wav", 1)
+    aac = collection.convert(source, tmp_path / "one.m4a").read_bytes()
+    stems = collection.convert(tmp_path / "one.m4a", tmp_path / "two.m4a", "-map", "0", "-map", "0", "-c", "copy")
+    crashed = source.read_bytes() + random.Random(1).randbytes(400_000)
+    first, long, short, other = (mp3.tune(n, seconds, title="Pier", artist="Ana")
+                                 for n, seconds in ((1, 1), (2, 5), (3, 1), (4, 1)))
+    good = {"edited.mp3": first, "stems.m4a": stems.read_bytes(), "crashed.wav": crashed}
+    back_up(ana, good | {"suspect.mp3": long})
+    back_up(ana, {"edited.mp3": other, "edited.mp3.bak": first, "suspect.mp3": short,
+                  "stems.m4a": aac, "crashed.wav": with_zeros(crashed)})
+    assert flagged(ana, "suspect") == ["suspect.mp3"]
+    wait_until(lambda: digest(short) in ben.blobs(), "the suspect version is backed up")
+    back_up(ana, {"edited.mp3.bak": other, "suspect.mp3": long})
+    empty_trash(ana)
+    assert world.restored(ben, "folder", "restore", ana.disk.id, "--originals") == good | {"suspect.mp3": short}
+
+
+def test_an_original_whose_retag_was_never_copied_returns_with_its_earlier_tags(world):
+    ana, ben = world.join(), world.join()
+    good = album("Tides", 10, tracks=1)
+    back_up(ana, good)
+    world.stop(ben)
+    scan(ana, album("Tides", 10, tracks=1, genre="Folk"))
+    scan(ana, album("Tides", 20, tracks=1))
+    world.start(ben)
+    back_up(ana, {})
+    assert ana.disk.status()["Tides/1.mp3"]["reason"]["message_id"] == "folder_changed_kept"
+    assert command(ana, "folder", "repair", "--changed")["repaired"] == 1
+    assert tree(ana.disk.root).items() >= good.items() and flagged(ana, "changed") == []
+
+
 def test_the_folder_of_a_disabled_account_is_backed_up(world):
     ana, ben = world.join(), world.join()
     files = album("Tides", 10)

@@ -82,7 +82,8 @@ class FileRestore {
       const RestoreItem item{restored_file(entry), text_of(entry, "song")};
       if (!path.empty() && !(item.file.path + '/').starts_with(path + '/')) return;
       const auto undoes = text_of(entry, "undoes");
-      if (!undoes.empty() && !options_.originals && item.file.path != path) {
+      const bool is_original = core::json_flag(entry, "deleted");
+      if (is_original && !options_.originals && item.file.path != path) {
         ++skipped_;
         return;
       }
@@ -193,7 +194,8 @@ class FileRestore {
         other_rips_ += done ? 1 : 0;
       } else {
         done = core::fail(core::Errc::kNotFound,
-                          tr("Only another rip of this song is stored. --other-rips writes that one."));
+                          tr("Only another rip of this song is stored. --other-rips writes that one. After a "
+                             "retag, “kadenza trash list” has the file with its earlier tags."));
       }
     }
     if (!done) return note_problem(item, done.error());

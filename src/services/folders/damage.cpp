@@ -301,12 +301,13 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
 Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& context, const KnownFile& good,
                                                            const SeenFile& file, Checked& checked) const {
   const auto& packets = checked.audio.packets;
-  if (packets != core::Digest{} && (packets == good.audio.packets || streams_.contains(packets)))
-    co_return Kind();
+  if (packets != core::Digest{} && packets == good.audio.packets) co_return Kind();
   const auto examined = co_await examine_audio(context, *checked.opened);
   if (!examined && !is_lasting(examined.error())) co_return std::unexpected(examined.error());
   if (!examined) co_return Kind(Damage::Kind::kUnparsable);
   const core::Song& found = examined->record.song;
+  // Another file of the folder, retagged and renamed.
+  if (streams_.contains(packets) && found.stream != good.songs.front().stream) co_return Kind();
   const bool is_known =
       found.stream && (found.stream == good.songs.front().stream || streams_.contains(*found.stream));
   const bool stated = found.stream && is_only_stated(*found.stream);

@@ -38,12 +38,13 @@ core::Message no_online_copy() {
   return core::message(
       "folder_restore_no_copy",
       "No online node has a copy. If a node or disk is offline, restore again when it is back. "
-      "An earlier version may be in the trash: see “kadenza trash list”.");
+      "For an earlier version, see “kadenza trash list” or restore with --originals.");
 }
 
 core::Message only_tracks_stored() {
   return core::message("folder_restore_image",
-                       "A CUE image is stored as separate tracks. “kadenza export” writes those.");
+                       "A CUE image is stored as separate tracks. “kadenza export” writes those. “kadenza "
+                       "trash list” may have an earlier version of the whole image.");
 }
 
 void add_backup_entry(const std::string& path, const KnownFile& known, const BackupQuery& query,
@@ -56,6 +57,7 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   // The client reads a time of zero as unknown.
   BackupFile file{path, std::max<std::uint64_t>(known.stamp.modified_ns, 1),
                   held.value_or(library::FileSong{{}, {}, known.stamp.size}), known.deleted};
+  if (query.suspect) file.undoes = known.suspect->hash;
   if (query.suspect && !known.suspect->has_good_copy) {
     file.unavailable =
         core::message("folder_repair_no_copy",
@@ -87,6 +89,7 @@ void add_original(const rules::ingest::KnownFiles& known, const std::string& key
   if (to_repair) {
     const KnownFile* now = known.find(file.path);
     if (!is_newest || now == nullptr || now->deleted || now->suspect) return;
+    file.deleted = true;
     file.undoes = held_file(*now).value_or(library::FileSong()).audio;
   } else if (!is_newest) {
     const std::filesystem::path path(file.path);
@@ -217,6 +220,23 @@ void repair_with_earlier_tags(const rules::ingest::KnownFiles& known, BackupList
   }
 }
 
+/// The same for originals, and for any file whose song has other audio by now.
+Task<Result<void>> use_earlier_tags(const Context& context, std::string folder, BackupListing& listing) {
+  std::vector<library::FileSong> lost;
+  for (const BackupFile& file : listing.files) {
+    if (file.unavailable) lost.push_back(file.stored);
+  }
+  KADENZA_CO_TRY(const auto earlier, co_await find_earlier_tags(context, std::move(folder), std::move(lost)));
+  for (BackupFile& file : listing.files) {
+    const auto found = earlier.find(file.stored.audio);
+    if (found == earlier.end() || file.undoes == file.stored.audio) continue;
+    file.stored = found->second;
+    file.modified_ns = 0;
+    file.unavailable.reset();
+  }
+  co_return Result<void>();
+}
+
 }  // namespace
 
 Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& list, BackupQuery query) {
@@ -247,6 +267,7 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
   if (!wanted.empty())
     KADENZA_CO_TRY_VOID(co_await locate_files(context, list->id(), listing, wanted, query.at.has_value()));
   if (query.suspect) repair_with_earlier_tags(list->known(), listing);
+  if (query.originals) KADENZA_CO_TRY_VOID(co_await use_earlier_tags(context, list->id(), listing));
   KADENZA_CO_TRY(listing.left_out,
                  co_await file_lists::left_out(context.documents, list->id(), context.deadline()));
   std::ranges::sort(listing.files, {}, &BackupFile::path);

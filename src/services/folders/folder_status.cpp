@@ -13,6 +13,7 @@
 #include "core/blocking.hpp"
 #include "core/message_ids.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/damage.hpp"
 #include "services/folders/disc_images.hpp"
 #include "services/listeners/parallel.hpp"
@@ -79,6 +80,23 @@ Task<std::set<std::uint32_t>> back_up_shards(const Context& context, std::string
   };
   (void)co_await listeners::in_parallel(shards.size(), std::move(confirm));
   co_return confirmed;
+}
+
+/// The first files of `backup` are the originals. One that exists with earlier tags counts as readable.
+Task<Result<void>> count_earlier_tags(const FolderState& folder,
+                                      const std::vector<library::FileSong>& originals,
+                                      library::Backup& backup) {
+  std::vector<library::FileSong> lost;
+  for (std::size_t i = 0; i < originals.size() && backup.complete && !backup.nodes.empty(); ++i) {
+    if (!backup.files[i].readable_as) lost.push_back(originals[i]);
+  }
+  KADENZA_CO_TRY(const auto earlier,
+                 co_await find_earlier_tags(folder.context, folder.settings.id, std::move(lost)));
+  for (std::size_t i = 0; i < originals.size(); ++i) {
+    if (const auto found = earlier.find(originals[i].audio); found != earlier.end())
+      backup.files[i].readable_as = found->second.id;
+  }
+  co_return Result<void>();
 }
 
 /// Adds up the entries, in the order in which `backup` was asked about them.
@@ -282,6 +300,7 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
   files.reserve(listing->entries.size());
   for (const auto& changed : listing->originals)
     files.insert(files.end(), changed.second.begin(), changed.second.end());
+  const auto originals = files;
   for (const StatusEntry& entry : listing->entries) {
     shards.insert(entry.shard);
     if (entry.held) files.push_back(*entry.held);
@@ -290,6 +309,7 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
   }
   KADENZA_CO_TRY(auto backup,
                  co_await context.referenced_songs.backup(std::move(songs), id, std::move(files)));
+  KADENZA_CO_TRY_VOID(co_await count_earlier_tags(folder_, originals, backup));
 
   std::set<std::uint32_t> confirmed;
   bool forgotten = false;

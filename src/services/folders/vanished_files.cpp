@@ -47,6 +47,8 @@ std::optional<std::string> moved_to(const ScanProgress& scan, const std::string&
   for (const std::string& candidate : known.paths_of(key)) {
     const auto& other = *known.find(candidate);
     if (other.deleted || !has_its_audio(other)) continue;
+    // Under a name such as “.bak”, an overwrite would release it.
+    if (is_recording(path, file) && !is_recording(candidate, other)) continue;
     const auto theirs = held_file(other);
     const bool retagged = just_now && scan.listed.contains(candidate);
     if (!held || is_displaced(path) || retagged || (theirs && theirs->audio == held->audio)) return candidate;

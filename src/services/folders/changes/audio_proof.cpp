@@ -37,6 +37,7 @@ bool has_audio_of(const KnownFile& later, const KnownFile& earlier) {
   if (now->audio == before->audio || core::planted(core::PlantedBug::kChangeTakenForRetag)) return true;
   const bool have_packets = later.audio.packets != core::Digest{} && earlier.audio.packets != core::Digest{};
   if (have_packets && later.audio.packets == earlier.audio.packets) return true;
+  if (later.audio.packets == now->audio || earlier.audio.packets == before->audio) return false;
   if (state_same_audio(later, earlier)) return later.audio.state == AudioCheck::State::kDecoded;
   // An entry of 0.6.0 has only these hashes: of its packets, or of the tracks that were decoded from an
   // image.
@@ -50,7 +51,8 @@ Task<Result<AudioCheck>> check_audio(const Context& context, library::Referenced
   if (!packets && packets.error().code == core::Errc::kDamagedMedia)
     check.state = AudioCheck::State::kCorrupt;
   if (!packets) co_return check;
-  check.packets = packets->hash;
+  // There is no hash if the file may have more audio than was read. Any change of it then counts.
+  check.packets = packets->hash != core::Digest{} ? packets->hash : opened.audio();
   if (!decode && !packets->has_bad_checksum) co_return check;
   const auto decoded = co_await opened.verify_audio(context.clock.now() + kFileTimeout);
   if (!decoded && !is_lasting(decoded.error())) co_return std::unexpected(decoded.error());

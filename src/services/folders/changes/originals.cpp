@@ -2,13 +2,20 @@
 #include "services/folders/changes/originals.hpp"
 
 #include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <utility>
 
+#include "core/amendments.hpp"
+#include "core/blocking.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
+#include "core/sha256.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/changes/audio_proof.hpp"
 #include "services/folders/coverage.hpp"
@@ -88,7 +95,7 @@ std::vector<std::string> possible_copies(const rules::ingest::KnownFiles& known,
   std::vector keys{path};
   const auto add_present = [&](const std::vector<std::string>& others) {
     for (const std::string& other : others) {
-      if (!known.find(other)->deleted) keys.push_back(other);
+      if (!known.find(other)->deleted && is_recording(other, *known.find(other))) keys.push_back(other);
     }
   };
   if (!original.file.songs.empty()) add_present(known.paths_with(original.file.songs.front().stream));
@@ -99,7 +106,44 @@ std::vector<std::string> possible_copies(const rules::ingest::KnownFiles& known,
   return keys;
 }
 
+/// Whether the file at `path` begins with all of `start`. Blocking.
+bool begins_with_file(const std::string& path, const library::FileSong& start) {
+  constexpr std::uint64_t kPieceBytes = 1U << 20U;
+  core::Sha256 hash;
+  for (std::uint64_t offset = 0; offset < start.size; offset += kPieceBytes) {
+    const std::array<core::ByteRange, 1> range{{{offset, std::min(kPieceBytes, start.size - offset)}}};
+    const auto piece = read_ranges(path, range);
+    if (!piece) return false;
+    hash.update(piece->front());
+  }
+  return hash.finish() == start.audio;
+}
+
+/// A valid recording is suspect too if it is shorter or has kept the old date. So unless it is the start of
+/// its successor, such a version is treated as any other.
+Task<Result<void>> supersede_suspect(FolderState& folder, const Version& old, library::FileSong suspect,
+                                     std::string successor) {
+  using Kind = rules::ingest::Damage::Kind;
+  const std::string no_key;
+  const auto& damage = *old.file.suspect;
+  if (is_listed_elsewhere(folder.list->known(), no_key, suspect)) co_return Result<void>();
+  bool is_damage =
+      damage.kind == Kind::kSameTime ? suspect.size == old.file.stamp.size : damage.kind != Kind::kShorter;
+  auto compare = [&] { return begins_with_file(folder.absolute(successor), suspect); };
+  if (!is_damage) is_damage = co_await core::run_on(folder.context.disk, std::move(compare));
+  if (is_damage) co_return co_await release_version(folder, old, suspect, successor, Proof::kNoAudio, no_key);
+  // Dated before the good version, so that a repair writes that one first.
+  Version version{
+      old.path,
+      {.stamp = damage.stamp, .hash = suspect.audio, .until = old.file.until - std::chrono::milliseconds(1)}};
+  co_return co_await supersede(folder, std::move(version), std::move(successor));
+}
+
 }  // namespace
+
+bool is_recording(std::string_view path, const KnownFile& file) {
+  return !file.songs.empty() || has_audio_name(path) || has_disc_image_name(path);
+}
 
 std::vector<std::string> originals_of(const rules::ingest::KnownFiles& known, std::string_view path) {
   std::vector<std::string> keys;
@@ -117,8 +161,8 @@ Task<Result<void>> supersede(FolderState& folder, Version old, std::string succe
   const auto held = held_file(old.file), on_disk = file_on_disk(old.file);
   if (!held) co_return Result<void>();
   if (on_disk && on_disk->audio != held->audio)
-    KADENZA_CO_TRY_VOID(co_await release_version(folder, old, *on_disk, successor, Proof::kNoAudio, no_key));
-  if (old.file.songs.empty() && !has_audio_name(old.path) && !has_disc_image_name(old.path))
+    KADENZA_CO_TRY_VOID(co_await supersede_suspect(folder, old, *on_disk, successor));
+  if (!is_recording(old.path, old.file))
     co_return co_await release_version(folder, old, *held, successor, Proof::kNoAudio, no_key);
   std::vector keys{successor};
   const auto proved = co_await first_with_audio(folder, std::move(keys), old.file);
@@ -162,6 +206,35 @@ Task<Result<void>> settle_originals(FolderState& folder, std::map<std::string, s
     }
   }
   co_return Result<void>();
+}
+
+Task<Result<std::map<core::Digest, library::FileSong>>> find_earlier_tags(
+    const Context& context, std::string folder, std::vector<library::FileSong> files) {
+  std::map<core::Digest, library::FileSong> found;
+  if (files.empty()) co_return found;
+  std::multimap<core::SongId, library::FileSong> predecessors;
+  library::HoldVisitor note = [&predecessors](const library::FileSong& file, const core::Song& row) {
+    const auto release = core::release_of(row);
+    if (release && release->successor && release->proof == Proof::kSameAudio && !core::is_expired(row))
+      predecessors.emplace(*release->successor, file);
+  };
+  KADENZA_CO_TRY_VOID(co_await context.referenced_songs.visit_holds(folder, std::move(note)));
+  std::vector<core::Digest> stands_for(files.size());
+  std::ranges::transform(files, stands_for.begin(), &library::FileSong::audio);
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    const auto hold = core::Hold{files[i].id, folder}.id(files[i].audio);
+    while (const auto earlier = predecessors.extract(hold)) {
+      files.push_back(earlier.mapped());
+      stands_for.push_back(stands_for[i]);
+    }
+  }
+  const std::vector<library::FileSong> no_songs;
+  KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(no_songs, folder, files));
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (const auto& row = backup.files[i].readable_as)
+      found.emplace(stands_for[i], library::FileSong{*row, files[i].audio, files[i].size});
+  }
+  co_return found;
 }
 
 Task<Result<PathSet>> accept_originals(FolderState& folder, OriginalFilter matches) {

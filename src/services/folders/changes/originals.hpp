@@ -21,6 +21,8 @@
 /// The list must be loaded, and the caller saves it. On the context's strand.
 namespace kadenza::services::folders {
 
+/// Whether the entry at `path` is audio, in any format.
+bool is_recording(std::string_view path, const rules::ingest::KnownFile& file);
 /// The keys of the originals of `path`, the newest first.
 std::vector<std::string> originals_of(const rules::ingest::KnownFiles& known, std::string_view path);
 
@@ -31,6 +33,12 @@ core::Task<core::Result<void>> supersede(FolderState& folder, file_lists::Versio
 /// have a proof by now. `moved` has the new path of each file that has left its old one empty.
 core::Task<core::Result<void>> settle_originals(FolderState& folder, std::map<std::string, std::string> moved,
                                                 core::WallTime now);
+
+/// A retag may be overwritten before it is copied. For each of these files, finds the latest version with its
+/// audio and earlier tags that an online node has, and returns what read_backup() needs, by the file's hash.
+/// Needs no list.
+core::Task<core::Result<std::map<core::Digest, library::FileSong>>> find_earlier_tags(
+    const Context& context, std::string folder, std::vector<library::FileSong> files);
 
 using OriginalFilter = std::function<bool(const std::string& path, const core::Digest& hash)>;
 /// Releases the originals that match, and returns their paths.

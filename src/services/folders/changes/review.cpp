@@ -184,8 +184,12 @@ Task<Result<void>> review_overwritten(FolderState& folder) {
 Task<Result<void>> review_audio(FolderState& folder) {
   const Context& context = folder.context;
   std::deque<DueCheck> due;
-  file_lists::FileVisitor note = [&due](const std::string& path, const KnownFile& file) {
+  file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
     const auto held = held_file(file);
+    // 0.6.0 took the retag of a corrupt FLAC for new damage.
+    if (!file.deleted && file.suspect && file.suspect->kind == rules::ingest::Damage::Kind::kUndecodable &&
+        file.audio.state == AudioCheck::State::kNotRead)
+      folder.reread.insert(path);
     if (!held || file.deleted || file.suspect || file.gap != KnownFile::Gap::kNone ||
         !is_parsed_as_audio(path))
       return;

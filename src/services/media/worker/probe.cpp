@@ -4,6 +4,7 @@
 #include <deque>
 #include <memory>
 #include <new>
+#include <span>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -94,7 +95,7 @@ class Fingerprint {
   }
 
   /// Sets the hashes of a probe that has its properties.
-  void finish(Probe& probe) {
+  void finish(const AVCodecParameters& codec, Probe& probe) {
     core::Digest digest;
     // The catalogue indexes the leading bytes. The last one tells this hash from an MD5.
     av_murmur3_final(hash_.get(), digest.bytes.data());
@@ -102,10 +103,14 @@ class Fingerprint {
     probe.stream = stated_ != core::Digest{} ? stated_ : digest;
     // The same packets sound different under a damaged header.
     const auto& format = probe.properties;
-    const auto text = fmt::format("{} {} {} {}", digest.text(), format.sample_rate, format.channels,
-                                  format.bits_per_sample);
+    const auto text = fmt::format("{} {} {} {} {}", digest.text(), avcodec_get_name(codec.codec_id),
+                                  format.sample_rate, format.channels, format.bits_per_sample);
     av_murmur3_init(hash_.get());
     av_murmur3_update(hash_.get(), reinterpret_cast<const std::uint8_t*>(text.data()), text.size());
+    // Taggers rewrite the headers of these three, which other checksums cover.
+    if (!is_flac_ && codec.codec_id != AV_CODEC_ID_VORBIS && codec.codec_id != AV_CODEC_ID_OPUS &&
+        codec.extradata_size > 0)
+      av_murmur3_update(hash_.get(), codec.extradata, static_cast<std::size_t>(codec.extradata_size));
     av_murmur3_final(hash_.get(), packets_.hash.bytes.data());
     probe.packets = packets_;
   }
@@ -168,6 +173,19 @@ void adjust_to_asf_header(FileSource& source, const Decoder& decoder, core::Audi
   properties.duration = stated;
 }
 
+/// A second audio stream, or samples past the length in the header, as a recorder leaves them in a crash.
+bool may_have_unread_audio(const AudioFile& file, Container container, std::uint64_t size,
+                           const Probe& probed) {
+  constexpr std::uint64_t kTextTagBytes = 32U << 10U;
+  const auto is_audio = [](const AVStream* stream) {
+    return stream->codecpar->codec_type == AVMEDIA_TYPE_AUDIO;
+  };
+  if (std::ranges::count_if(std::span(file.context().streams, file.context().nb_streams), is_audio) > 1)
+    return true;
+  return (container == Container::kWav || container == Container::kAiff) &&
+         size > probed.packets.bytes + (probed.cover ? probed.cover->bytes.size() : 0) + kTextTagBytes;
+}
+
 }  // namespace
 
 core::Result<Probe> probe(FileSource& source) {
@@ -189,11 +207,12 @@ core::Result<Probe> probe(FileSource& source) {
   probed.properties = file->properties(decoder.context());
   if (container == Container::kMusepack8) shorten_to_musepack_header(source, probed.properties);
   if (container == Container::kAsf) adjust_to_asf_header(source, decoder, probed.properties);
-  fingerprint.finish(probed);
+  fingerprint.finish(*file->stream().codecpar, probed);
   auto read = read_tags(source, container, file.get());
   probed.tags = std::move(read.tags);
   probed.legacy_text = read.legacy_text;
   probed.cover = std::move(read.cover.image);
+  if (may_have_unread_audio(*file, container, source.size(), probed)) probed.packets.hash = {};
   if (!read.cover.warning.empty()) probed.warnings.push_back(std::move(read.cover.warning));
   if (auto warning = file->length_warning()) probed.warnings.push_back(std::move(*warning));
   if (read.lyrics.size() <= core::kLyricsBytesMax) {
