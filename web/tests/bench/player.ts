@@ -121,7 +121,7 @@ async function playTime(browser: Browser, task: Task): Promise<number> {
 
 /** The longest silence in what is heard of an album of three tones. */
 async function longestSilence(browser: Browser): Promise<number> {
-  const node = await KadenzaNode.start({ args: ['--standalone'] });
+  const node = await KadenzaNode.start();
   const { context, page } = await visitor(browser);
   try {
     const songs = await Promise.all([500, 700, 900].map((hertz, index) =>

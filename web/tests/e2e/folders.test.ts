@@ -18,7 +18,7 @@ it('shows the status of a folder, rescans it and marks a missing song', async ()
     writeFileSync(join(music, `${title}.flac`), encode(tone(300 + index * 50, 1), 'flac', { title, artist: 'Ana' }));
   const [browser, node] = await Promise.all([
     launch(),
-    KadenzaNode.start({ args: ['--folder', music] }),
+    KadenzaNode.start({ args: ['--standalone', '--folder', music] }),
   ]);
   onTestFinished(async () => {
     await browser.close();

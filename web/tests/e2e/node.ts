@@ -76,10 +76,8 @@ export class KadenzaNode {
 
   private constructor(readonly port: number, private readonly options: NodeOptions) {}
 
-  /** A cluster of one, unless the arguments say otherwise. */
-  static async start({ args = [], ...options }: NodeOptions = {}): Promise<KadenzaNode> {
-    const rpc = args.includes('--rpc') || args.includes('--standalone') ? [] : ['--rpc', `127.0.0.1:${await freePort()}`];
-    const node = new KadenzaNode(await freePort(), { ...options, args: [...rpc, ...args] });
+  static async start(options: NodeOptions = { args: ['--standalone'] }): Promise<KadenzaNode> {
+    const node = new KadenzaNode(await freePort(), options);
     await node.launch();
     return node;
   }
