@@ -183,22 +183,25 @@ def test_the_folder_of_a_disabled_account_is_backed_up(world):
 @pytest.mark.timeout(600)
 def test_files_are_backed_up_while_the_media_process_cannot_run(world):
     ana, ben = world.join(), world.join()
-    back_up(ana, album("Tides", 10))
+    back_up(ana, album("Tides", 10) | {"long.flac": long_flac(1)})
     ids = {song["id"] for song in collection.songs(ana).values()}
     ana.stop()
     tides, live = album("Tides", 10, genre="Folk"), album("Live", 20)
-    for path, content in (tides | live).items():
+    files = tides | live | {"long.flac": with_flipped_bit(long_flac(1))}
+    for path, content in files.items():
         ana.disk.write(path, content)
     ana.command_prefix += filtered("seccomp:ENOSYS", f"prctl:EINVAL:0={PR_SET_SECCOMP}")
     ana.start()
     wait_for_none(lambda: not command(ana, "folder", "status", "--check"), "the folder is backed up")
-    assert flagged(ana, "song") == [] and flagged(ana, "changed") == sorted(tides)
+    assert flagged(ana, "song") == [] and flagged(ana, "changed") == [*tides, "long.flac"]
     world.stop(ana)
-    check_restore(world, ben, ana, tides | live)
+    check_restore(world, ben, ana, files)
 
     world.start(ana)
     back_up(ana, {})
-    wait_equal(lambda: played(ana), sorted([hashes(tides), hashes(live)]), "the files have become songs")
+    assert flagged(ana, "suspect") == ["long.flac"]
+    wait_equal(lambda: played(ana), sorted([hashes(tides), hashes(live), [digest(long_flac(1))]]),
+               "the files have become songs")
     assert ids < {song["id"] for song in collection.songs(ana).values()} and flagged(ana, "changed") == []
 
 

@@ -21,6 +21,7 @@
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/changes/audio_proof.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/folder_backup.hpp"
@@ -283,6 +284,13 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
     if (have_same_size_and_time(damage.stamp, file.stamp) && (entry == nullptr || is_audio))
       co_return moved->second;
   }
+  // One that was listed while the media process was down has not been compared yet.
+  if (entry != nullptr && entry->songs.empty() && entry->audio.state == AudioCheck::State::kNotRead &&
+      is_song_path(file.path)) {
+    const auto originals = originals_of(known, file.path);
+    if (!originals.empty() && known.find(originals.front())->until == entry->since)
+      entry = known.find(originals.front());
+  }
   if (entry != nullptr) co_return *entry;
   const auto namesake =
       gone_.find({std::string(rules::ingest::name_of(file.path)), file.stamp.size, file.stamp.modified_ns});
@@ -324,7 +332,8 @@ Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& contex
     co_return Kind(Damage::Kind::kShorter);
   // The list has no stream hash of an image, but one that matches its own MD5 has not rotted.
   if (is_cue_image(good) && stated) co_return Kind();
-  if (good.suspect) co_return Kind(good.suspect->kind);  // a retag does not clear it
+  // Rot that decodes would survive a retag. The other kinds of damage have just been ruled out.
+  if (good.suspect && good.suspect->kind == Damage::Kind::kSameTime) co_return Kind(good.suspect->kind);
   co_return same_time ? Kind(Damage::Kind::kSameTime) : Kind();
 }
 

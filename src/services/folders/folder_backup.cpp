@@ -88,8 +88,16 @@ void add_original(const rules::ingest::KnownFiles& known, const std::string& key
   const bool is_newest = originals_of(known, file.path).front() == key;
   if (to_repair) {
     const KnownFile* now = known.find(file.path);
-    if (!is_newest || now == nullptr || now->deleted || now->suspect) return;
+    if (!is_newest || (now != nullptr && !now->deleted && now->suspect)) return;
     file.deleted = true;
+    if (now == nullptr || now->deleted || original.until == core::WallTime()) {
+      file.stored = {};
+      file.unavailable = core::message("folder_repair_nothing_to_undo",
+                                       "It was deleted, or has its earlier audio again. “kadenza folder "
+                                       "restore --originals --to FOLDER” writes its other versions.");
+      listing.files.push_back(std::move(file));
+      return;
+    }
     file.undoes = held_file(*now).value_or(library::FileSong()).audio;
   } else if (!is_newest) {
     const std::filesystem::path path(file.path);

@@ -524,11 +524,18 @@ Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::str
     KADENZA_CO_TRY_VOID(co_await scan_now(folder));
     co_return 1;
   }
+  // The scan may find changes that the owner has not been told about. Those count only for a file that is
+  // named, and was not just waiting to be read.
   const PathSet scope{path};
-  // Accepting a postponed file only has it read: its owner has not been told yet what has changed.
-  const auto postponed = folder->state().postponed;
+  const bool is_postponed = folder->state().postponed.contains(path);
+  auto shown = only;
+  for (const auto& [key, file] : folder->state().list->known().files()) {
+    const auto held = held_file(file);
+    if (held && only.empty() && (file.suspect || is_original(key))) shown.insert(held->audio);
+  }
   OriginalFilter is_given_up = [&](const std::string& changed, const core::Digest& hash) {
-    return is_within(changed, scope) && (only.empty() ? !postponed.contains(changed) : only.contains(hash));
+    if (changed == path && only.empty()) return !is_postponed;
+    return is_within(changed, scope) && shown.contains(hash);
   };
   auto accepted = only.empty() ? accept_changes(folder->state(), path) : PathSet();
   KADENZA_CO_TRY_VOID(co_await scan_now(folder));

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -106,6 +105,17 @@ std::vector<std::string> possible_copies(const rules::ingest::KnownFiles& known,
   return keys;
 }
 
+/// An earlier version is back at `path`, so a repair must not return to those that came after it.
+void mark_as_undone(FolderState& folder, const std::string& path, core::WallTime after) {
+  if (after == core::WallTime()) return;
+  for (const std::string& key : originals_of(folder.list->known(), path)) {
+    KnownFile later = *folder.list->known().find(key);
+    if (later.until <= after) break;
+    later.until = {};
+    folder.list->put(key, std::move(later));
+  }
+}
+
 /// Whether the file at `path` begins with all of `start`. Blocking.
 bool begins_with_file(const std::string& path, const library::FileSong& start) {
   constexpr std::uint64_t kPieceBytes = 1U << 20U;
@@ -127,15 +137,13 @@ Task<Result<void>> supersede_suspect(FolderState& folder, const Version& old, li
   const std::string no_key;
   const auto& damage = *old.file.suspect;
   if (is_listed_elsewhere(folder.list->known(), no_key, suspect)) co_return Result<void>();
-  bool is_damage =
-      damage.kind == Kind::kSameTime ? suspect.size == old.file.stamp.size : damage.kind != Kind::kShorter;
+  bool is_damage = damage.kind == Kind::kSameTime ? suspect.size == old.file.stamp.size &&
+                                                        damage.stamp.modified_ns == old.file.stamp.modified_ns
+                                                  : damage.kind != Kind::kShorter;
   auto compare = [&] { return begins_with_file(folder.absolute(successor), suspect); };
   if (!is_damage) is_damage = co_await core::run_on(folder.context.disk, std::move(compare));
   if (is_damage) co_return co_await release_version(folder, old, suspect, successor, Proof::kNoAudio, no_key);
-  // Dated before the good version, so that a repair writes that one first.
-  Version version{
-      old.path,
-      {.stamp = damage.stamp, .hash = suspect.audio, .until = old.file.until - std::chrono::milliseconds(1)}};
+  Version version{old.path, {.stamp = damage.stamp, .hash = suspect.audio}};
   co_return co_await supersede(folder, std::move(version), std::move(successor));
 }
 
@@ -163,6 +171,9 @@ Task<Result<void>> supersede(FolderState& folder, Version old, std::string succe
   if (on_disk && on_disk->audio != held->audio)
     KADENZA_CO_TRY_VOID(co_await supersede_suspect(folder, old, *on_disk, successor));
   if (!is_recording(old.path, old.file))
+    co_return co_await release_version(folder, old, *held, successor, Proof::kNoAudio, no_key);
+  const KnownFile* now = folder.list->known().find(successor);
+  if (now != nullptr && now->suspect && now->suspect->hash == held->audio)  // held as the suspect version now
     co_return co_await release_version(folder, old, *held, successor, Proof::kNoAudio, no_key);
   std::vector keys{successor};
   const auto proved = co_await first_with_audio(folder, std::move(keys), old.file);
@@ -198,6 +209,7 @@ Task<Result<void>> settle_originals(FolderState& folder, std::map<std::string, s
   for (const Version& original : originals) {
     const auto copy = co_await first_with_audio(folder, possible_copies(known, original), original.file);
     if (copy) {
+      if (*copy == path_of_key(original.path)) mark_as_undone(folder, *copy, original.file.until);
       KADENZA_CO_TRY_VOID(co_await end_original(folder, original, *copy, Proof::kSameAudio));
     } else if (original.file.until == now) {
       ++folder.counts.changed;

@@ -18,6 +18,9 @@
 /// and its hold stays active. It follows its path through renames, and ends when a proof turns up, when the
 /// owner accepts the change, or with its path in a prune or an erasure.
 ///
+/// KnownFile::until orders the originals of a path. It is zero for one that a repair must not write: it was
+/// suspect, or an earlier version has replaced it.
+///
 /// The list must be loaded, and the caller saves it. On the context's strand.
 namespace kadenza::services::folders {
 

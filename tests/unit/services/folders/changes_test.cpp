@@ -124,6 +124,31 @@ TEST_F(FolderChanges, EveryEarlierRecordingStaysUntilItIsAccepted) {
   EXPECT_TRUE(may_expire(first_));
 }
 
+TEST_F(FolderChanges, AcceptingADirectoryLeavesAChangeThatNobodyHasSeen) {
+  overwrite("pier.mp3", second_);
+  write("moss.mp3", Tune{9, "Moss"});
+  EXPECT_EQ(must(service_->accept(music_, "")), 1U);
+  EXPECT_THAT(originals("moss.mp3"), ElementsAre(hash(moss_)));
+}
+
+TEST_F(FolderChanges, ARepairDoesNotUndoWhatTheOwnerHasPutBack) {
+  overwrite("pier.mp3", second_);
+  overwrite("pier.mp3", first_);
+  EXPECT_THAT(originals("pier.mp3"), ElementsAre(hash(second_)));
+  const auto repair =
+      must(list_backup(service_->context(), folder().state().list, {.suspect = true, .originals = true}));
+  EXPECT_THAT(repair.files.at(0).unavailable.value(), ::testing::HasSubstr("earlier audio again"));
+}
+
+TEST_F(FolderChanges, ANewRipEndsTheSuspicionAndKeepsTheGoodVersion) {
+  upload(first_);
+  write("pier.mp3", "encrypted");
+  EXPECT_EQ(scan(), (Counts{{"suspect", 1}}));
+  overwrite("pier.mp3", second_);
+  EXPECT_FALSE(entry("pier.mp3").suspect);
+  EXPECT_THAT(originals("pier.mp3"), ElementsAre(hash(first_)));
+}
+
 TEST_F(FolderChanges, OriginalsFollowRenamesAndGoWithAPrune) {
   overwrite("pier.mp3", second_);
   write("moss.mp3", second_.with("TCON", "Folk"));
