@@ -88,7 +88,7 @@ def flac(seed, seconds=1.0, *, track, **tags):
     """The recording of mp3.tune() with the same arguments."""
     content = io.BytesIO(untagged_flac(seed, seconds))
     file = FLAC(content)
-    file.update(tags, tracknumber=str(track))
+    file.update(tags | {"tracknumber": str(track)})
     content.seek(0)
     file.save(content, padding=lambda _: 0)
     return content.getvalue()
