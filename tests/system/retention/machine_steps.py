@@ -29,15 +29,13 @@ def before_data_is_lost(run, node):
                 and (claim.folder or run.model.unsatisfied([claim], stored))]
 
     def is_held(claim):
-        """Repair replaces a folder's copy only after the grace period, and the default is too long to wait for."""
-        in_grace = [] if "--grace" in run.world.common_options else run.world.others(node)
-        if any(claim.file in run.model.folders[other.name].unreadable() for other in in_grace):
-            return False
         if claim.song:
             return claim.end == math.inf
         return claim.until == math.inf or (claim.folder in run.upgraded and run.model.is_original(claim))
 
     run.look(node)
+    if any(map(is_held, only_here())):
+        run.world.shorten_grace()  # repair replaces an unreadable file of a folder only after it
     wait_for_none(lambda: list(filter(is_held, only_here())), "every file has a second copy")
     if lost := only_here():
         run.note(f"  lost with it: {lost}")

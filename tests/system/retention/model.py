@@ -62,9 +62,6 @@ class Folder:
     def gone(self):
         return {file for _, file in self.history} - {file for _, file in self.kept()}
 
-    def unreadable(self):
-        return {file for _, file in self.ever} - set(self.present.values())
-
     def versions(self, *paths):
         return {file for path, file in self.history if path in paths}
 

@@ -21,6 +21,7 @@ HOLDS_LEVEL = 8
 DAY_MS = 86_400_000
 QUIET_SECONDS = 0.3
 TIMEOUT = 180
+SHORT_GRACE = ["--grace", "5s"]  # lets absences outlast it, and makes repair frequent
 
 
 class Refused(Exception):
@@ -205,8 +206,7 @@ class World(Cluster):
         self.running = []
         self.away = None  # the node that is cut off from the others
         self.full = []  # the nodes that have no space left
-        # A short grace period lets absences outlast it, and makes repair frequent.
-        self.common_options = ["--grace", "5s", "--threads", "1"]
+        self.common_options = [*SHORT_GRACE, "--threads", "1"]
         self.backups = {}  # node: its archive, and the id that its folder had
         self._partition = contextlib.ExitStack()
 
@@ -302,6 +302,15 @@ class World(Cluster):
         if folder not in (None, node.disk.id):
             wait_for_none(lambda: not control(node, "folder.remove", folder=folder, forget=True), "it is forgotten")
         node.disk.must_add = folder != node.disk.id
+
+    def shorten_grace(self):
+        """Until their next start, for nodes whose default of 15 minutes is too long to wait for."""
+        for node in [node for node in self.running if "--grace" not in node.options]:
+            self.stop(node)
+            options, node.options = node.options, node.options + SHORT_GRACE
+            self.start(node)
+            node.options = options
+        self.connect()
 
     def fill(self, nodes):
         """Their capacity becomes what they store."""
