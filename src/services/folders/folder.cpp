@@ -112,7 +112,7 @@ Task<Result<void>> Folder::review_once() {
   const auto listed = std::ranges::find(folders, state_.settings.id, &file_lists::ListedFolder::id);
   if (listed == folders.end() || listed->epoch > state_.settings.epoch)
     co_return core::fail(core::Errc::kConflict);
-  KADENZA_CO_TRY_VOID(co_await review_overwritten(state_));
+  KADENZA_CO_TRY_VOID(co_await review_overwritten(state_, progress_.problem.has_value()));
   if (progress_.problem) co_return Result<void>();
   co_return co_await review_audio(state_);
 }

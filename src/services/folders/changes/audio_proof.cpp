@@ -2,6 +2,7 @@
 #include "services/folders/changes/audio_proof.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "core/planted_bugs.hpp"
@@ -41,7 +42,8 @@ bool has_audio_of(const KnownFile& later, const KnownFile& earlier) {
   if (state_same_audio(later, earlier)) return later.audio.state == AudioCheck::State::kDecoded;
   // An entry of 0.6.0 has only these hashes: of its packets, or of the tracks that were decoded from an
   // image.
-  return !have_packets && have_same_streams(later, earlier);
+  return !have_packets && have_same_streams(later, earlier) &&
+         std::chrono::abs(later.duration - earlier.duration) <= core::kSameAudioTolerance;
 }
 
 Task<Result<AudioCheck>> check_audio(const Context& context, library::ReferencedFile& opened, bool decode) {

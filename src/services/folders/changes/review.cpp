@@ -50,7 +50,7 @@ class OverwriteReview {
  public:
   explicit OverwriteReview(FolderState& folder) : folder_(folder) {}
 
-  Task<Result<void>> run() {
+  Task<Result<void>> run(bool offline) {
     KADENZA_CO_TRY_VOID(co_await find_work());
     if (versions_.empty() && unheld_.empty() && ended_.empty()) co_return Result<void>();
     KADENZA_CO_TRY_VOID(co_await folder_.list.load());
@@ -65,10 +65,11 @@ class OverwriteReview {
         KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.keep(folder_.settings.id, held));
     }
     // What needs no decoding comes first, because an older node may expire it meanwhile.
-    std::ranges::partition(versions_, [&known](const Version& version) {
+    const auto to_decode = std::ranges::partition(versions_, [&known](const Version& version) {
       const KnownFile* now = known.find(version.path);
       return now == nullptr || !state_same_audio(*now, version.file);
     });
+    if (offline) versions_.erase(to_decode.begin(), to_decode.end());  // the guard keeps them until then
     for (const Version& version : versions_)
       KADENZA_CO_TRY_VOID(co_await supersede(folder_, version, version.path));
     const std::map<std::string, std::string> none_moved;
@@ -176,9 +177,9 @@ Task<Result<void>> save_checks(FolderState& folder, std::vector<DueCheck>& done)
 
 }  // namespace
 
-Task<Result<void>> review_overwritten(FolderState& folder) {
+Task<Result<void>> review_overwritten(FolderState& folder, bool offline) {
   OverwriteReview review(folder);
-  co_return co_await review.run();
+  co_return co_await review.run(offline);
 }
 
 Task<Result<void>> review_audio(FolderState& folder) {
@@ -198,9 +199,8 @@ Task<Result<void>> review_audio(FolderState& folder) {
     const bool is_unread = file.audio.state == AudioCheck::State::kNotRead;
     if (is_unread && (file.songs.empty() || is_cue_image(file))) {
       due.push_front({path, held->audio, decode});  // these have the weakest proof, or none
-    } else if (is_unread ? decode || extension == ".flac"
-                         : decode && file.audio.state == AudioCheck::State::kRead &&
-                               file.audio.packets != core::Digest{}) {
+    } else if (is_unread || (decode && file.audio.state == AudioCheck::State::kRead &&
+                             file.audio.packets != core::Digest{})) {
       due.push_back({path, held->audio, decode});
     }
   };

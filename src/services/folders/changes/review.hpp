@@ -9,10 +9,11 @@
 namespace kadenza::services::folders {
 
 /// Passes to supersede() the overwritten versions that are in the trash without proof, or still held without
-/// an entry. Works while the folder is offline too. kUnavailable until this node knows the whole list.
-core::Task<core::Result<void>> review_overwritten(FolderState& folder);
+/// an entry. While the folder is `offline`, it leaves those whose proof needs a decode. kUnavailable until
+/// this node knows the whole list.
+core::Task<core::Result<void>> review_overwritten(FolderState& folder, bool offline = false);
 
-/// Reads the files whose entries lack a packet hash that a retag would need, and decodes once those whose
+/// Reads the files whose entries lack a packet hash, and decodes once those whose
 /// checksums a scan cannot verify. It reads for half of the time at most.
 core::Task<core::Result<void>> review_audio(FolderState& folder);
 

@@ -91,8 +91,8 @@ Task<Result<bool>> mark_expired(const Editing& editing, Song row, core::Deadline
   KADENZA_CO_TRY_VOID(editing.songs.check_expiry());
   const auto retention = core::retention_of(row);
   if (retention.empty()) co_return false;
-  if (!force) KADENZA_CO_TRY_VOID(co_await check_expendable(editing, row, deadline));
   KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(row, deadline));
+  if (!force) KADENZA_CO_TRY_VOID(co_await check_expendable(editing, row, deadline));
   KADENZA_CO_TRY(auto current, co_await find_row(editing, row.id));
   KADENZA_CO_TRY(const bool used, co_await is_used_by_a_song(editing, row));
   if (used || !current || core::retention_of(*current) != retention) co_return false;

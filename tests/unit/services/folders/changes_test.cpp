@@ -53,6 +53,9 @@ TEST(AudioProof, TrustsOnlyWhatWasRead) {
     EXPECT_EQ(has_audio_of(later, earlier), one.proved) << one.name;
     EXPECT_TRUE(rules::ingest::decode_known_file(rules::ingest::encode_known_file(later)) == later)
         << one.name;
+    later.duration *= 3;
+    EXPECT_FALSE(one.before == none && has_audio_of(later, earlier))
+        << one.name << ", at a damaged sample rate";
   }
 }
 
