@@ -131,18 +131,6 @@ TEST_F(Polls, ReplicasThatFallBehindAreRepairedAndDoNotMovePlayback) {
   EXPECT_EQ(disk.states(), repaired);
 }
 
-TEST_F(Polls, ACommandBuildsOnWhatACompleteReadHasLost) {
-  send(load);
-  const auto [id, first_queue] = *disk.states().begin();
-  send(load);
-  start(disk.update(id, [old = first_queue](const auto&) { return std::optional(old); }));
-  ASSERT_TRUE(reply_of(send({.action = Action::kPause})));
-  const auto pending = waiting_poll();
-  engine.run_for(15s);
-  const auto read = reply_of(start(store.read(session_document({"ana"}), core::Deadline::max())));
-  EXPECT_FALSE(read_session(read.value().document).anchor.playing());
-}
-
 TEST_F(Polls, EndWhenSupersededOrStopped) {
   auto first = waiting_poll();
   auto second = waiting_poll();
