@@ -75,7 +75,8 @@ Task<StoredAudio> ReceivedFile::inspect(Song record) {
     return editing_.replication.read(record.id, record.audio, range, deadline_);
   };
   bool whole = co_await has_whole_copy(editing_.songs, record, editing_.clock, deadline_);
-  if (!whole) whole = co_await editing_.replication.confirm(record, deadline_);
+  if (!whole) whole = co_await editing_.replication.is_backed_up(record, deadline_);
+  if (!whole && record.source) whole = co_await editing_.replication.confirm(record, deadline_);
   if (!whole) {
     const auto hash = co_await hash_between(read, 0, record.size);
     // Replicas report a file that was cut short as out of reach.

@@ -45,9 +45,10 @@ TEST(AudioProof, TrustsOnlyWhatWasRead) {
       {"a retag of a corrupt FLAC", md5, some, some, State::kCorrupt, true},
       {"two files that cannot be parsed", none, none, none, State::kRead, false}};
   for (const Case& one : cases) {
-    rules::ingest::KnownFile earlier{.songs = {{{}, some, one.stream}}, .duration = std::chrono::seconds(1)};
+    rules::ingest::KnownFile earlier{.songs = {{{}, core::Digest{{4}}, one.stream}},
+                                     .duration = std::chrono::seconds(1)};
     auto later = earlier;
-    later.songs.front().file = others;
+    later.songs.front().file = core::Digest{{5}};
     earlier.audio.packets = one.before;
     later.audio = {one.state, one.after};
     EXPECT_EQ(has_audio_of(later, earlier), one.proved) << one.name;
