@@ -135,14 +135,17 @@ Task<Result<void>> forward_by_title(const Editing& editing, Song row) {
   co_return Result<void>();
 }
 
-/// The removal that would hide the song if it played the hold's file.
+/// The removal that would hide the song if it played the hold's file. Not one that was made for another
+/// record of the same bytes, as in a library that has joined: a hold may lack the stamp that overrode it.
 std::optional<core::Release> removal_naming(const Song& hold, const Song& song) {
   auto record = core::as_stored(song);
   record.audio = hold.audio;
   record.stamp = hold.stamp;
   const auto as_winner = core::amended(record, core::amendments_of(song));
   const auto removal = core::Removal::of(as_winner);
-  return removal && removal->file ? core::release_of(as_winner) : std::nullopt;
+  if (!removal || !removal->file) return std::nullopt;
+  const auto made_for = core::find_amendment(as_winner, core::kRemovedField)->origin.first_stored;
+  return made_for == core::Origin::of(hold).first_stored ? core::release_of(as_winner) : std::nullopt;
 }
 
 }  // namespace

@@ -20,6 +20,7 @@
 #include "services/folders/coverage.hpp"
 #include "services/folders/skipped_files.hpp"
 #include "services/formats/song_proto.hpp"
+#include "services/library/editing/conflicts.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/holds/expiry.hpp"
 #include "services/library/local_replication.hpp"
@@ -135,6 +136,18 @@ TEST_F(Holds, ARemovalAndItsExpiryLeaveOtherAudioAlone) {
   lose_to(pier, second_);
   pass_days(31);
   EXPECT_TRUE(plays("Pier", second_));
+}
+
+TEST_F(Holds, TheRemovalOfAnotherRecordWithTheSameBytesReleasesNoAlternate) {
+  auto pier = upload(first_);
+  change<core::Correction::Remove>(pier.id);
+  lose_to(pier, first_);
+  pier.first_stored -= std::chrono::seconds(1);
+  lose_to(pier, second_);
+  library::LocalReplication alone(library_->songs(), clock_);
+  const library::Editing editing{library_->songs(), library_->rows(), alone, clock_};
+  must(library::settle_alternate(editing, core::Hold{pier.id}.id(hash(first_))));
+  EXPECT_EQ(alternates(pier.id), Files{hash(first_)});
 }
 
 TEST_F(Holds, AnEarlierReleasesRemovalHidesOtherAudioButNeverExpiresIt) {
