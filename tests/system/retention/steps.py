@@ -92,14 +92,23 @@ def upload_file(run, node, songs, file, flags):
 
 
 def upload_through(run, node, file, flags):
-    """A healthy cluster must not refuse it for long."""
+    """A healthy cluster must not refuse it for long, except an update that would give a song another one's names."""
+    conflicts = []
+
     def attempt():
-        upload_file(run, node, run.look(node), file, flags)
+        try:
+            upload_file(run, node, run.look(node), file, flags)
+        except Refused as refusal:
+            if "update" not in flags or "choose another name" not in str(refusal):
+                raise
+            conflicts.append(refusal)
 
     if run.is_healthy():
         wait_for_none(attempt, "the upload succeeds")
     else:
         attempt()
+    if conflicts:
+        raise conflicts[0]
 
 
 @step(14)
