@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """After an upload that is not reported as skipped, the library has the recording."""
 import random
+import re
 import wave
 
 import pytest
@@ -75,8 +76,27 @@ def test_the_md5_in_a_flac_header_is_no_proof(lone, tmp_path, first):
     assert alternates(lone) == [], "a retag needs no second file"
 
     (second,) = files.values()
-    assert lone.stored(second)["audio_hash"] == song["audio_hash"]
+    answer = lone.upload(second)
+    assert answer.json()["song"]["audio_hash"] == song["audio_hash"]
+    assert ("fails its checksum" in answer.text) == (first == "good")
     assert alternates(lone) == [digest(second)]
+
+
+@pytest.mark.parametrize("difference", ["second stream", "sample rate"])
+def test_equal_packets_are_no_proof(new_node, tmp_path, difference):
+    node = new_node()
+    collection.wav(first := tmp_path / "1.wav", 1, rate=16000)
+    if difference == "sample rate":
+        (second := tmp_path / "2.wav").write_bytes(first.read_bytes())
+        first.write_bytes(first.read_bytes().replace((16000).to_bytes(4, "little"), (16001).to_bytes(4, "little"), 1))
+    else:
+        first = collection.convert(first, tmp_path / "1.m4a")
+        second = collection.convert(first, tmp_path / "2.m4a", "-map", "0", "-map", "0", "-c", "copy")
+    song = node.stored(first, title="Dawn", artist="Ana")
+    result = node.cli("upload", "--title", "Dawn", "--artist", "Ana", second)
+    advice = re.search("kadenza (song alternate .* --choose)", result.stdout + result.stderr)
+    node.cli_json(*advice[1].split())
+    assert node.audio(song["id"]).content == second.read_bytes()
 
 
 def test_an_uploaded_track_of_a_scanned_image_survives_the_prune(lone, tmp_path):

@@ -140,10 +140,11 @@ core::UploadOutcome UploadExecutor::report(const Whereabouts& whereabouts) {
       outcome_.warnings.push_back(core::message(
           "upload_audio_not_stored", "this file was not stored: the song keeps the audio of another file"));
   } else if (std::get<KeptRecording>(whereabouts).record() != row_.id) {
-    outcome_.warnings.push_back(core::message(
-        "upload_kept_as_alternate",
-        "stored as an alternate of song {}, whose own file is unreadable or has other audio data",
-        row_.id.text()));
+    outcome_.warnings.push_back(
+        core::message("upload_kept_as_alternate",
+                      "stored as an alternate of song {}, whose own file is unreadable or has other audio "
+                      "data. To play this one: kadenza song alternate {} {} --choose",
+                      row_.id.text(), row_.id.text(), upload_.audio.text()));
   }
   outcome_.source = {row_.id, upload_.audio, upload_.stream.value_or(core::Digest{}),
                      applied_.value_or(print_of(upload_)), row_.first_stored};

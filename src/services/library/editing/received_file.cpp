@@ -34,6 +34,16 @@ bool has_stated_stream(const Song& song) {
          std::ranges::count(std::span(song.stream->bytes).last<16>(), 0) == 16;
 }
 
+/// An equal stream hash says nothing about the header, or about audio outside that stream.
+bool may_sound_different(const ExaminedSong& file, const Song& record) {
+  const auto& own = file.record.song.properties;
+  const auto is_partly_read = [](const core::Message& warning) {
+    return warning.id() == "audio_partly_read";
+  };
+  return own.sample_rate != record.properties.sample_rate || own.channels != record.properties.channels ||
+         std::ranges::any_of(file.warnings, is_partly_read);
+}
+
 }  // namespace
 
 Task<Result<core::UploadOutcome>> ReceivedFile::store_as(Song record) {
@@ -86,6 +96,7 @@ Task<StoredAudio> ReceivedFile::inspect(Song record) {
     const bool lost = hash ? *hash != record.audio : hash.error().code == Errc::kNotFound || cut_short;
     co_return lost ? StoredAudio::kLost : StoredAudio::kUnproven;
   }
+  if (record.audio != file.audio && may_sound_different(examined_, record)) co_return StoredAudio::kUnproven;
   if (record.audio != file.audio && has_stated_stream(file)) {
     const auto same = co_await has_flac_frames_of(read, record.size);
     if (!same.value_or(false)) co_return StoredAudio::kUnproven;

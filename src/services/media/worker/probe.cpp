@@ -89,6 +89,7 @@ class Fingerprint {
     if (bytes.starts_with("TAG") || bytes.starts_with("APETAGEX")) return;
     av_murmur3_update(hash_.get(), packet.data, bytes.size());
     packets_.bytes += bytes.size();
+    has_bad_inner_frame_ = packets_.has_bad_checksum;
     // A frame ends with its checksum, so that of the whole frame is zero.
     if (is_flac_ && av_crc(crc_table_.data(), 0, packet.data, bytes.size()) != 0)
       packets_.has_bad_checksum = true;
@@ -113,6 +114,9 @@ class Fingerprint {
       av_murmur3_update(hash_.get(), codec.extradata, static_cast<std::size_t>(codec.extradata_size));
     av_murmur3_final(hash_.get(), packets_.hash.bytes.data());
     probe.packets = packets_;
+    if (has_bad_inner_frame_)
+      probe.warnings.push_back(core::message("audio_checksum_failed",
+                                             "the file is damaged: part of its audio fails its checksum"));
   }
 
  private:
@@ -122,6 +126,7 @@ class Fingerprint {
   const bool is_flac_;
   std::array<AVCRC, 1024> crc_table_{};
   PacketHash packets_;
+  bool has_bad_inner_frame_ = false;  ///< the last packet also fails if a tag follows its frame
   core::Digest stated_;
 };
 
@@ -212,7 +217,12 @@ core::Result<Probe> probe(FileSource& source) {
   probed.tags = std::move(read.tags);
   probed.legacy_text = read.legacy_text;
   probed.cover = std::move(read.cover.image);
-  if (may_have_unread_audio(*file, container, source.size(), probed)) probed.packets.hash = {};
+  if (may_have_unread_audio(*file, container, source.size(), probed)) {
+    probed.packets.hash = {};
+    probed.warnings.push_back(core::message(
+        "audio_partly_read",
+        "the file may have audio that is not played: a second stream, or samples after its stated end"));
+  }
   if (!read.cover.warning.empty()) probed.warnings.push_back(std::move(read.cover.warning));
   if (auto warning = file->length_warning()) probed.warnings.push_back(std::move(*warning));
   if (read.lyrics.size() <= core::kLyricsBytesMax) {
