@@ -7,7 +7,7 @@ import { Splicer } from './gapless/splicer';
 import type { Entry } from './queue';
 import { bitRateLimit, mp3, transcodingFor, type Transcoding } from './transcoding';
 
-const rampS = 0.02;
+const levelRampS = 0.02;
 /** An exact seek reads the file from its start. Beyond a short distance, it gets only this much time. */
 const exactSeekMs = 2_000;
 const shortScanBytes = 1e6;
@@ -157,7 +157,7 @@ export class Deck {
     this.#splicer?.replan();
   }
 
-  setLevel(gain: number): void {
+  setLevel(gain: number, rampS = levelRampS): void {
     this.#gain.gain.setTargetAtTime(gain, this.context.currentTime, rampS);
   }
 

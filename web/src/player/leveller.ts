@@ -6,30 +6,48 @@ import { levelGain, type Level } from './level';
 
 const timeoutMs = 1_500;
 
-const inTime = <T>(answer: Promise<T | null>) =>
-  Promise.race([answer.catch(() => null), new Promise<null>((done) => setTimeout(() => done(null), timeoutMs))]);
+/** How long to wait for a node's answer. Null stands for none. */
+type Wait = <T>(answer: Promise<T | null>) => Promise<T | null>;
+const eventually: Wait = (answer) => answer.catch(() => null);
+const inTime: Wait = (answer) =>
+  Promise.race([eventually(answer), new Promise<null>((done) => setTimeout(() => done(null), timeoutMs))]);
 
-const trackLevel = async (song: Song): Promise<Level | null> => (await inTime(factsOf(song.id)))?.loudness ?? null;
+const trackLevel = async (song: Song, wait: Wait): Promise<Level | null> => (await wait(factsOf(song.id)))?.loudness ?? null;
 
 /** Measured by the server; while it is still analysing, from ReplayGain tags or the song that starts. */
-async function albumLevel(song: Song): Promise<Level | null> {
-  const measured = await inTime(albumLoudness(song.album_id!));
+async function albumLevel(song: Song, answer: ReturnType<typeof albumLoudness>, wait: Wait): Promise<Level | null> {
+  const measured = await wait(answer);
   if (typeof measured?.integrated_lufs === 'number')
     return { integrated_lufs: measured.integrated_lufs, true_peak: measured.album_peak ?? 1 };
   if (typeof song.album_gain_db === 'number')
     return { integrated_lufs: -18 - song.album_gain_db, true_peak: song.album_peak ?? 1 };
-  const track = await trackLevel(song);
+  const track = await trackLevel(song, wait);
   // The other songs may reach full scale.
   return track && { ...track, true_peak: Math.max(1, track.true_peak) };
 }
 
-/** Chooses the gain of each song. An album that plays in a row keeps one gain from start to end. */
-export class Leveller {
-  #album: { id: string | null; gain: Promise<number> } | null = null;
+interface Gains {
+  /** Resolves within seconds, to an estimate if the node is slow. */
+  first: Promise<number>;
+  final: Promise<number>;
+}
 
-  async gainFor(song: Song, inAlbum: boolean): Promise<number> {
-    if (!inAlbum) return levelGain(await trackLevel(song));
-    if (this.#album?.id !== song.album_id) this.#album = { id: song.album_id, gain: albumLevel(song).then(levelGain) };
-    return this.#album.gain;
+const gainsOf = (level: (wait: Wait) => Promise<Level | null>): Gains => ({
+  first: level(inTime).then(levelGain),
+  final: level(eventually).then(levelGain),
+});
+
+/** Chooses the gain of each song. An album that plays in a row keeps its final gain to its end. */
+export class Leveller {
+  #album: (Gains & { id: string | null }) | null = null;
+
+  gainsFor(song: Song, inAlbum: boolean): Gains {
+    if (!inAlbum) return gainsOf((wait) => trackLevel(song, wait));
+    if (this.#album?.id !== song.album_id) {
+      const answer = albumLoudness(song.album_id!);
+      this.#album = { id: song.album_id, ...gainsOf((wait) => albumLevel(song, answer, wait)) };
+    }
+    const { first, final } = this.#album;
+    return { first: Promise.race([final, first]), final };
   }
 }

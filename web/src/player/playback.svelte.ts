@@ -19,6 +19,8 @@ const stallMs = 12_000;
 /** A stream that ends this long before the song does was cut off. */
 const cutOffS = 3;
 const volumeRampS = 0.015;
+/** A loudness that arrives in the middle of a song fades in. */
+const lateLevelRampS = 1;
 
 export type Trouble = 'none' | 'reconnecting' | Failure['trouble'];
 
@@ -293,8 +295,12 @@ export class Playback {
     const song = deck.song;
     if (!song) return;
     if (!preferences.levelling) return deck.setLevel(1);
-    const gain = await this.#leveller.gainFor(song, this.source.inAlbum(deck.key));
-    if (deck.song === song && preferences.levelling) deck.setLevel(gain);
+    const gains = this.#leveller.gainsFor(song, this.source.inAlbum(deck.key));
+    const applies = (): boolean => deck.song === song && preferences.levelling;
+    const first = await gains.first;
+    if (applies()) deck.setLevel(first);
+    const final = await gains.final;
+    if (applies() && final !== first) deck.setLevel(final, lateLevelRampS);
   }
 
   // ---- as time goes by

@@ -234,6 +234,19 @@ it.each([200, 503])('keeps one gain through a long album when its loudness is an
   }
 });
 
+it.each([1, 3])('applies the loudness that a slow node reports after the start of %i songs', async (length) => {
+  vi.stubGlobal('fetch', async () => {
+    await new Promise((done) => setTimeout(done, 6_000));
+    return Response.json({ integrated_lufs: -4, album_peak: 1, loudness: { integrated_lufs: -4, true_peak: 1 }, waveform: [] });
+  });
+  const gainDb = () => 20 * Math.log10(gains[1 + elements.indexOf(active())].gain.value);
+  player.playSongs(Array.from({ length }, (_, index) => song(`slow-${length}-${index}`, { album_id: 'slow' })));
+  await vi.advanceTimersByTimeAsync(4_000);
+  expect(gainDb()).toBeCloseTo(-4);
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect(gainDb()).toBeCloseTo(-10);
+});
+
 it('announces music, which iPhones let sound while their screen is locked', () => {
   expect(announced).toBe('playback');
 });
