@@ -99,8 +99,8 @@ def test_a_partial_file_is_resumed_and_verified(library, tmp_path, intact):
     wait_until(lambda: f'{song["id"]}/audio" 206' in library.log()[logged:], "only the rest was requested")
 
 
-def test_names_stay_unique_and_stable_as_the_library_grows(node, next_tune, tmp_path):
-    tunes = []
+def test_names_stay_unique_and_stable_as_the_library_grows(new_node, next_tune, tmp_path):
+    node, tunes = new_node(), []
     for title, disc in (("a?", 1), ("A*", 1), ("b", 2)):
         tunes.append(next_tune(artist="Export Growth", title=title, track=1, disc=disc))
         node.stored(tunes[-1])
