@@ -211,6 +211,7 @@ def test_status_says_why_a_backup_is_stuck(new_node, tmp_path):
     add(ana, music)
     assert causes(ana) == ["no_other_node"] and status(ana)["backup"]["bytes_needed"] == path.stat().st_size
     assert "--release-copies" in said(ana, "folder", "status")
+    assert "Do not run it until another node has a backup" in said(ana, "folder", "status")
     assert "takes up to 2.0 MB" in said(ana, "cluster", "invite")
 
     ben = cluster.add("--capacity", "1MB")

@@ -53,6 +53,10 @@ def empty_trash(node, *ids):
     return json.loads(node.cli("trash", "empty", *ids, "--yes", "--json").stdout)
 
 
+def originals(world, node):
+    return list(world.restored(node, "folder", "restore", node.disk.id, "--originals").values())
+
+
 @pytest.mark.timeout(600)
 def test_changed_audio_is_kept_until_it_is_repaired_or_accepted(world, tmp_path):
     ana, ben = world.join(), world.join()
@@ -70,8 +74,8 @@ def test_changed_audio_is_kept_until_it_is_repaired_or_accepted(world, tmp_path)
     assert worse in changed and sorted(changed + flagged(ana, "suspect")) == sorted(good)
     assert empty_trash(ana)["files"] == 0
     outlast_the_trash(world)
-    assert world.restored(ben, "folder", "restore", ana.disk.id, "--originals") == {
-        path: good[path] for path in changed}
+    assert world.restored(ben, "folder", "restore", ana.disk.id, "--originals").items() >= {
+        path: good[path] for path in changed}.items()
     assert command(ana, "folder", "repair")["changed"] == len(changed)
     wait_for_none(lambda: not command(ana, "folder", "status", "--check"), "a change is no failure")
     (status,) = control(ana, "folder.status")["folders"]
@@ -80,6 +84,8 @@ def test_changed_audio_is_kept_until_it_is_repaired_or_accepted(world, tmp_path)
     assert command(ana, "folder", "accept", ana.disk.root / worse)["accepted"] == 1
     assert command(ana, "folder", "repair", ana.disk.root / "Ana/Formats/wav.wav")["repaired"] == 1
     assert command(ana, "folder", "repair", "--changed")["repaired"] == len(changed) - 2
+    assert set(originals(world, ana)) == {bad[path] for path in changed if path != worse}, "a repair gives nothing up"
+    command(ana, "folder", "accept", ana.disk.root)
     assert flagged(ana, "changed") == []
     assert tree(ana.disk.root).items() >= (good | {worse: bad[worse]}).items()
     wait_until(lambda: empty_trash(ana) and digest(good[worse]) not in world.stored(), "the accepted change frees it")
@@ -99,6 +105,7 @@ def test_a_last_backup_is_deleted_only_by_name(world):
     emptied = empty_trash(ana)
     assert [one["message_id"] for one in emptied["skipped"]] == ["trash_kept_last_backup"] * 3
     assert world.restored(ben, "trash", "restore", "--folder", ana.disk.id) == old
+    assert world.restored(ben, "folder", "restore", ana.disk.id, "--other-rips") == old
     assert empty_trash(ana, trash(ana)[0]["id"])["files"] == 1
 
 
@@ -149,6 +156,10 @@ def test_a_recording_is_kept_whatever_seems_to_stand_for_it(world, tmp_path):
     back_up(ana, {"edited.mp3.bak": other, "suspect.mp3": long})
     empty_trash(ana)
     assert world.restored(ben, "folder", "restore", ana.disk.id, "--originals") == good | {"suspect.mp3": short}
+    (ana.disk.root / "stems.m4a").unlink()
+    scan(ana, {})
+    planned = ana.cli("folder", "prune", ana.disk.id, "--all", "--dry-run", "--data", ana.data)
+    assert "earlier audio of changed files (1), such as stems.m4a" in planned.stderr
 
 
 def test_an_original_whose_retag_was_never_copied_returns_with_its_earlier_tags(world):
@@ -162,7 +173,74 @@ def test_an_original_whose_retag_was_never_copied_returns_with_its_earlier_tags(
     back_up(ana, {})
     assert ana.disk.status()["Tides/1.mp3"]["reason"]["message_id"] == "folder_changed_kept"
     assert command(ana, "folder", "repair", "--changed")["repaired"] == 1
-    assert tree(ana.disk.root).items() >= good.items() and flagged(ana, "changed") == []
+    assert tree(ana.disk.root).items() >= good.items()
+
+
+def test_a_repair_does_not_bring_damage_back(world):
+    ana, _ = world.join(), world.join()
+    good, worse = (mp3.tune(n, title="Pier", artist="Ana") for n in (1, 2))
+    new_rip = flac(7, 14, track=1, title="Long 1", artist="Ana")
+    back_up(ana, {"pier.mp3": good, "long.flac": with_flipped_bit(long_flac(1))})
+    back_up(ana, {"pier.mp3": worse, "long.flac": new_rip})
+    back_up(ana, {"to compare.mp3": good})
+    (ana.disk.root / "to compare.mp3").rename(ana.disk.root / "pier.mp3")
+    back_up(ana, {})
+    assert flagged(ana, "changed") == ["long.flac", "pier.mp3"]
+    assert command(ana, "folder", "repair", "--changed")["repaired"] == 0
+    assert tree(ana.disk.root) == {"pier.mp3": good, "long.flac": new_rip}
+
+
+def test_suspect_recordings_can_be_fetched_before_and_after_a_repair(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, {"a.mp3": mp3.tune(1, 5, title="Pier", artist="Ana"), "b.flac": long_flac(1), "c.wvc": b"wvpk"})
+    others = {"a.mp3": mp3.tune(2, title="Moss", artist="Ana"),
+              "b.flac": with_flipped_bit(flac(2, 15, track=2, title="Longer", artist="Ana"))}
+    back_up(ana, others)
+    assert flagged(ana, "suspect") == list(others)
+    wait_until(lambda: {*map(digest, [*others.values(), b"wvpk"])} <= set(ben.blobs()), "all are backed up")
+    assert set(originals(world, ana)) == set(others.values())
+    assert command(ana, "folder", "repair")["repaired"] == 2
+    back_up(ana, {})
+    empty_trash(ana)
+    assert set(originals(world, ana)) == set(others.values())
+
+
+@pytest.mark.parametrize("removal", ["prune", "erase"])
+def test_removing_a_duplicate_keeps_the_last_backup_of_the_file_that_stays(world, removal):
+    ana, ben = world.join(), world.join()
+    old = mp3.tune(1, title="Pier", artist="Ana")
+    back_up(ana, {"A/pier.mp3": old, "B/pier.mp3": old})
+    world.fill([ben])
+    scan(ana, {"A/pier.mp3": mp3.tune(1, title="Pier", artist="Ana", genre="Folk")})
+    if removal == "erase":
+        held = command(ana, "folder", "erase", ana.disk.root / "B", "--yes")["still_held"]
+        assert "folder_erase_last_backup" in [one["message_id"] for one in held]
+    else:
+        (ana.disk.root / "B/pier.mp3").unlink()
+        scan(ana, {})
+        command(ana, "folder", "prune", "--all")
+    assert [one["message_id"] for one in empty_trash(ana)["skipped"]] == ["trash_kept_last_backup"]
+    ana.disk.die()
+    assert world.restored(ben, "folder", "restore", ana.disk.id, "--other-rips") == {"A/pier.mp3": old}
+
+
+def test_a_prune_counts_the_earlier_tags_of_a_lost_retag_as_its_copy(world):
+    ana, ben = world.join(), world.join()
+    old = album("Tides", 10, tracks=2)
+    back_up(ana, old)
+    world.stop(ben)
+    scan(ana, album("Tides", 10, tracks=1, genre="Folk"))
+    (ana.disk.root / "Tides/1.mp3").unlink()
+    scan(ana, {})
+    world.start(ben)
+    world.connect()
+    wait_until(lambda: {song["audio_hash"] for song in collection.songs(ana).values()} == set(map(digest, old.values())),
+               "the song plays its earlier file")
+    assert command(ana, "folder", "prune")["removed"] == 0
+    assert world.restored(ben, "folder", "restore", ana.disk.id, "--other-rips") == old
+    # The record of a song that has gone back looks like an upload's.
+    (warning,) = command(ana, "folder", "prune", "--all")["warnings"]
+    assert "Remove it in the player" in str(warning)
 
 
 def test_the_folder_of_a_disabled_account_is_backed_up(world):

@@ -300,22 +300,6 @@ core::Result<void> rescan_suspects(const CommandLine& line, const FolderPlace& p
   return {};
 }
 
-/// Undoing a change is a change itself, so the node keeps the replaced files until it is told otherwise.
-core::Result<void> release_undone(const CommandLine& line, const FolderPlace& place,
-                                  const boost::json::value& report) {
-  constexpr std::size_t kHashesPerRequest = 2000;
-  const auto& files = list_of(report, "files");
-  for (std::size_t next = 0; next < files.size();) {
-    auto params = place.params();
-    auto& only = params["only"].emplace_array();
-    for (; next < files.size() && only.size() < kHashesPerRequest; ++next) {
-      if (const auto hash = text_of(files[next], "undone"); !hash.empty()) only.emplace_back(hash);
-    }
-    if (!only.empty()) KADENZA_TRY_VOID(ask_node(line.data_folder(), "folder.accept", std::move(params)));
-  }
-  return {};
-}
-
 core::Result<boost::json::value> repair_place(const CommandLine& line, const FolderOptions& options,
                                               Console& console) {
   KADENZA_TRY(const auto place, find_place(line, options.folder));
@@ -327,9 +311,7 @@ core::Result<boost::json::value> repair_place(const CommandLine& line, const Fol
   restore.json = line.client.json;
   auto report = repair_files(restore, place.path, console);
   if (!report || restore.dry_run) return report;
-  // These only bring the status up to date.
-  (void)rescan_suspects(line, place, console);
-  (void)release_undone(line, place, *report);
+  (void)rescan_suspects(line, place, console);  // only brings the status up to date
   return report;
 }
 
@@ -345,6 +327,10 @@ ExitCode run_folder_repair(const CommandLine& line, const FolderOptions& options
     console.out << (options.restore.dry_run ? trf("{} to repair, {} not repairable", done, left)
                                             : trf("{} repaired, {} not repaired", done, left))
                 << '\n';
+    if (core::json_number(report, "undone") > 0 && !options.restore.dry_run)
+      console.out << tr("The backup keeps the replaced audio too. If a repaired file sounds right, run "
+                        "“kadenza folder accept FILE”.")
+                  << '\n';
     if (const auto changed = core::json_number(report, "changed"); changed > 0)
       console.out << trf("Files with changed audio that were left alone: {}. To undo a change, name the "
                          "file, or add --changed for all.",

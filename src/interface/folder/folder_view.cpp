@@ -179,6 +179,10 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
                        "frees what the cluster does not need.",
                        size_at(folder, "/duplicate_bytes"))
                 << '\n';
+    if (!list_of(folder, "causes").empty())
+      console.out << "  "
+                  << tr("Do not run it until another node has a backup: these are the only other copies.")
+                  << '\n';
   }
 }
 

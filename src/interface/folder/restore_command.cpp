@@ -78,11 +78,13 @@ class FileRestore {
 
   core::Result<boost::json::value> repair_below(const std::string& path) {
     boost::json::array files;
+    std::uint64_t undone = 0;
     const auto repair = [&](const boost::json::value& entry) {
       const RestoreItem item{restored_file(entry), text_of(entry, "song")};
       if (!path.empty() && !(item.file.path + '/').starts_with(path + '/')) return;
-      const auto undoes = text_of(entry, "undoes");
       const bool is_original = core::json_flag(entry, "deleted");
+      // A file with nothing to undo has no size, and fails only if it is named.
+      if (is_original && item.file.size == 0 && item.file.path != path) return;
       if (is_original && !options_.originals && item.file.path != path) {
         ++skipped_;
         return;
@@ -91,13 +93,14 @@ class FileRestore {
       if (!kept) return note_problem(item, kept.error());
       const std::scoped_lock lock(mutex_);
       files.push_back({{"path", valid_utf8(item.file.path)}, {"kept_as", valid_utf8(*kept)}});
-      if (!undoes.empty()) files.back().as_object()["undone"] = undoes;
+      undone += is_original ? 1 : 0;
     };
     const boost::json::object params{{"folder", options_.folder}, {"suspect", true}, {"originals", true}};
     KADENZA_TRY_VOID(for_each_file(params, repair));
     return boost::json::value{{"repaired", files.size()}, {"failed", problems_.size()},
                               {"files", files},           {"changed", skipped_.load()},
-                              {"problems", problems_},    {"dry_run", options_.dry_run}};
+                              {"problems", problems_},    {"dry_run", options_.dry_run},
+                              {"undone", undone}};
   }
 
   /// Returns the files that the target has afterwards.
@@ -151,6 +154,10 @@ class FileRestore {
       params["cursor"] = text_of(page, "next");
       more = page.as_object().contains("next");
     }
+    for (const auto& [item, rip] : renamed_rips_) {
+      restore_other_rip(item, rip);
+      if (fatal_) return std::unexpected(*fatal_);
+    }
     progress_.reset();
     return {};
   }
@@ -189,19 +196,25 @@ class FileRestore {
     const auto* rip = entry.as_object().if_contains("other_rip");
     if (!done && done.error().code == core::Errc::kNotFound && rip != nullptr) {
       if (options_.other_rips) {
-        done = restore_file(other_rip_item(item, *rip), nullptr);
+        auto substitute = other_rip_item(item, *rip);
+        if (substitute.file.path == item.file.path) return restore_other_rip(item, substitute);
         const std::scoped_lock lock(mutex_);
-        other_rips_ += done ? 1 : 0;
-      } else {
-        done = core::fail(core::Errc::kNotFound,
-                          tr("Only another rip of this song is stored. --other-rips writes that one. After a "
-                             "retag, “kadenza trash list” has the file with its earlier tags."));
+        renamed_rips_.emplace_back(item, std::move(substitute));
+        return;
       }
+      done = core::fail(core::Errc::kNotFound, tr("Only another rip of this song is stored, or this file "
+                                                  "with its earlier tags. --other-rips writes that one."));
     }
     if (!done) return note_problem(item, done.error());
     if (core::json_flag(entry, "unlisted")) ++unlisted_;
     if (const auto* outdated = entry.as_object().if_contains("outdated"))
       note_problem(item, {core::Errc::kNotFound, core::message_in(*outdated)});
+  }
+
+  void restore_other_rip(const RestoreItem& item, const RestoreItem& rip) {
+    if (const auto done = restore_file(rip, nullptr); !done) return note_problem(item, done.error());
+    const std::scoped_lock lock(mutex_);
+    ++other_rips_;
   }
 
   void note_problem(const RestoreItem& item, const core::Error& error) {
@@ -281,6 +294,9 @@ class FileRestore {
   std::optional<core::Error> fatal_;
   std::uint64_t restored_ = 0, bytes_ = 0, present_ = 0, other_rips_ = 0;
   boost::json::array problems_;
+  /// Files and their substitutes of another extension. These come last, since their names may be other
+  /// files'.
+  std::vector<std::pair<RestoreItem, RestoreItem>> renamed_rips_;
 };
 
 std::string quoted_for_shell(const std::string& word) {
@@ -312,7 +328,7 @@ void print_omissions(const boost::json::value& report, Console& console) {
                count)
         << '\n';
   if (const auto count = core::json_number(report, "originals_left"); count > 0)
-    console.out << trf("Earlier versions of files whose audio has changed: {}. To write them, run this with "
+    console.out << trf("Other versions of files whose audio has changed: {}. To write them, run this with "
                        "--originals --to FOLDER.",
                        count)
                 << '\n';

@@ -8,7 +8,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <span>
 #include <string_view>
 
@@ -146,10 +145,14 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
                            {"song", entry.stored.id.text()},
                            {"hash", entry.stored.audio.text()}};
   if (entry.unlisted) file["unlisted"] = true;
-  if (entry.undoes) file["undoes"] = entry.undoes->text();
   if (entry.outdated) file["outdated"] = core::with_message({}, *entry.outdated);
   if (entry.unavailable) file["unavailable"] = core::with_message({}, *entry.unavailable);
-  if (const auto& rip = entry.other_rip) {
+  if (const auto& earlier = entry.earlier_tags) {
+    file["song"] = earlier->id.text();
+    file["other_rip"] = boost::json::object{{"hash", earlier->audio.text()},
+                                            {"size", earlier->size},
+                                            {"extension", entry.path.substr(entry.path.rfind('.') + 1)}};
+  } else if (const auto& rip = entry.other_rip) {
     file["other_rip"] = boost::json::object{{"hash", rip->audio.text()},
                                             {"size", rip->size},
                                             {"extension", core::file_extension(rip->properties.format)}};
@@ -486,10 +489,7 @@ LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
 
 LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
   KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
-  std::set<core::Digest> only;
-  for (const std::string& hash : core::json_texts(params, "only"))
-    only.insert(core::Digest::parse(hash).value_or(core::Digest()));
-  KADENZA_CO_TRY(const auto accepted, co_await service_->accept(folder_param(params), path, std::move(only)));
+  KADENZA_CO_TRY(const auto accepted, co_await service_->accept(folder_param(params), path));
   boost::json::object answer;
   answer["accepted"] = accepted;
   co_return answer;

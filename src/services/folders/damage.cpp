@@ -285,11 +285,11 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
       co_return moved->second;
   }
   // One that was listed while the media process was down has not been compared yet.
-  if (entry != nullptr && entry->songs.empty() && entry->audio.state == AudioCheck::State::kNotRead &&
-      is_song_path(file.path)) {
-    const auto originals = originals_of(known, file.path);
-    if (!originals.empty() && known.find(originals.front())->until == entry->since)
-      entry = known.find(originals.front());
+  for (const std::string& key : originals_of(known, file.path)) {
+    if (entry == nullptr || !entry->songs.empty() || entry->audio.state != AudioCheck::State::kNotRead ||
+        !is_song_path(file.path) || known.find(key)->until != entry->since)
+      break;
+    entry = known.find(key);
   }
   if (entry != nullptr) co_return *entry;
   const auto namesake =

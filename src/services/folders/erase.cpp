@@ -18,6 +18,7 @@
 #include "rules/ingest/text.hpp"
 #include "services/file_lists/shards.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
@@ -69,6 +70,7 @@ class Erasure {
   Task<Result<Erased>> run() {
     KADENZA_CO_TRY_VOID(co_await find_versions());
     name_other_paths();
+    KADENZA_CO_TRY_VOID(co_await spare_last_backups());
     if (!request_.dry_run) KADENZA_CO_TRY_VOID(co_await prune());
     KADENZA_CO_TRY(folders_, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
     for (const core::Digest& file : files_) {
@@ -104,6 +106,9 @@ class Erasure {
   }
 
   void take(const KnownFile& file) {
+    for (const std::string& path : retagged_copies(folder_.list->known(), file)) {
+      if (!is_target(path)) copies_[path].insert(hold_id(folder_, *held_file(file)));
+    }
     for (const core::FileIdentity& song : file.songs) {
       streams_.insert(song.stream);
       if (is_cue_image(file)) tracks_.insert(*files_.insert(song.file).first);
@@ -164,6 +169,30 @@ class Erasure {
                            shown));
       }
     }
+  }
+
+  Task<Result<void>> spare_last_backups() {
+    std::vector<std::string> paths;
+    std::vector<library::FileSong> files;
+    for (const auto& entry : copies_) {
+      const KnownFile* copy = folder_.list->known().find(entry.first);
+      if (copy == nullptr || !held_file(*copy)) continue;
+      paths.push_back(entry.first);
+      files.push_back(*held_file(*copy));
+    }
+    if (files.empty()) co_return Result<void>();
+    const std::vector<library::FileSong> no_songs;
+    KADENZA_CO_TRY(const auto backup,
+                   co_await context_.referenced_songs.backup(no_songs, request_.folder, files));
+    for (std::size_t i = 0; i < paths.size() && !backup.nodes.empty(); ++i) {
+      if (backup.files[i].copies > 0) continue;
+      needed_.merge(copies_.at(paths[i]));
+      name(
+          core::message("folder_erase_last_backup",
+                        "{} has the same audio and no backup of its own yet, so this one stays in the trash.",
+                        display_path(folder_.absolute(paths[i]))));
+    }
+    co_return Result<void>();
   }
 
   Task<Result<void>> prune() {
@@ -247,6 +276,8 @@ class Erasure {
   std::set<core::SongId> ids_;             ///< their FileSong::id
   std::set<core::Digest> streams_;         ///< their audio without tags
   std::set<core::SongId> needed_;          ///< the holds that other paths of the folder need
+  std::map<std::string, std::set<core::SongId>>
+      copies_;  ///< files that stay, and the erased holds with their audio
   std::vector<file_lists::ListedFolder> folders_;
   std::vector<core::SongId> doomed_;
   std::set<std::string> named_;

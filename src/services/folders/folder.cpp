@@ -121,9 +121,14 @@ Task<void> Folder::review() {
   for (core::Duration retry{}; !state_.stopping;) {
     while (scanning_ || (!progress_.last_scan && !progress_.problem))
       co_await context_.timers.sleep_until(context_.clock.now() + kEventDelay);
+    const bool was_offline = progress_.problem.has_value();
     const auto reviewed = co_await review_once();
     retry = reviewed ? core::Duration() : kScanRetry.next(retry);
-    co_await context_.timers.sleep_until(context_.clock.now() + (reviewed ? kHoldsPeriod : retry));
+    const auto due = context_.clock.now() + (reviewed ? kHoldsPeriod : retry);
+    if (!was_offline) co_await context_.timers.sleep_until(due);
+    // The part that reads files follows as soon as the folder is back.
+    while (progress_.problem && context_.clock.now() < due)
+      co_await context_.timers.sleep_until(context_.clock.now() + kOfflineDelay);
   }
 }
 

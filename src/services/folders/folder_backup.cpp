@@ -57,7 +57,6 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   // The client reads a time of zero as unknown.
   BackupFile file{path, std::max<std::uint64_t>(known.stamp.modified_ns, 1),
                   held.value_or(library::FileSong{{}, {}, known.stamp.size}), known.deleted};
-  if (query.suspect) file.undoes = known.suspect->hash;
   if (query.suspect && !known.suspect->has_good_copy) {
     file.unavailable =
         core::message("folder_repair_no_copy",
@@ -79,35 +78,49 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   listing.files.push_back(std::move(file));
 }
 
-/// The newest original gets its path, and the older ones have their hashes in their names.
-void add_original(const rules::ingest::KnownFiles& known, const std::string& key, bool to_repair,
-                  BackupListing& listing, std::vector<WantedFile>& wanted) {
+std::string path_with_hash(const std::filesystem::path& path, const core::Digest& hash) {
   constexpr std::size_t kStemBytesMax = 230, kHashLength = 8;
+  const auto stem = path.stem().string();
+  return path.parent_path() / ((stem.size() > kStemBytesMax ? "[" : stem + " [") +
+                               hash.text().substr(0, kHashLength) + ']' + path.extension().string());
+}
+
+/// The newest original gets its path, and the older ones have their hashes in their names. `undoable` is set
+/// for a repair.
+void add_original(const rules::ingest::KnownFiles& known, const std::string& key,
+                  const std::optional<PathSet>& undoable, BackupListing& listing,
+                  std::vector<WantedFile>& wanted) {
   const KnownFile& original = *known.find(key);
   BackupFile file{std::string(path_of_key(key)), original.stamp.modified_ns, *held_file(original)};
   const bool is_newest = originals_of(known, file.path).front() == key;
-  if (to_repair) {
+  if (undoable) {
     const KnownFile* now = known.find(file.path);
     if (!is_newest || (now != nullptr && !now->deleted && now->suspect)) return;
     file.deleted = true;
-    if (now == nullptr || now->deleted || original.until == core::WallTime()) {
+    if (!undoable->contains(file.path)) {
       file.stored = {};
-      file.unavailable = core::message("folder_repair_nothing_to_undo",
-                                       "It was deleted, or has its earlier audio again. “kadenza folder "
-                                       "restore --originals --to FOLDER” writes its other versions.");
+      file.unavailable =
+          core::message("folder_repair_nothing_to_undo",
+                        "It was deleted, has its earlier audio again, or has replaced a damaged file. "
+                        "“kadenza folder restore --originals --to FOLDER” writes its other versions, and "
+                        "“kadenza folder accept FILE” gives them up.");
       listing.files.push_back(std::move(file));
       return;
     }
-    file.undoes = held_file(*now).value_or(library::FileSong()).audio;
   } else if (!is_newest) {
-    const std::filesystem::path path(file.path);
-    const auto stem = path.stem().string();
-    file.path = path.parent_path() /
-                ((stem.size() > kStemBytesMax ? "[" : stem + " [") +
-                 file.stored.audio.text().substr(0, kHashLength) + ']' + path.extension().string());
+    file.path = path_with_hash(file.path, file.stored.audio);
   }
   wanted.push_back({listing.files.size()});
   listing.files.push_back(std::move(file));
+}
+
+/// The suspect version of an entry, if it may be a recording of its own.
+std::optional<library::FileSong> suspect_recording(const std::string& path, const KnownFile& file) {
+  if (!file.suspect || !file.suspect->has_good_copy ||
+      file.suspect->kind == rules::ingest::Damage::Kind::kUnparsable || is_displaced(path) ||
+      !is_recording(path, file))
+    return std::nullopt;
+  return file_on_disk(file);
 }
 
 Task<Result<std::optional<core::Song>>> catalogued_song(const Context& context, core::SongId id) {
@@ -228,16 +241,23 @@ void repair_with_earlier_tags(const rules::ingest::KnownFiles& known, BackupList
   }
 }
 
-/// The same for originals, and for any file whose song has other audio by now.
-Task<Result<void>> use_earlier_tags(const Context& context, std::string folder, BackupListing& listing) {
+/// The same for any file, whatever audio its song has by now. Without `substitute`, the version is only
+/// offered.
+Task<Result<void>> use_earlier_tags(const Context& context, std::string folder, BackupListing& listing,
+                                    const std::vector<WantedFile>& wanted, bool substitute) {
   std::vector<library::FileSong> lost;
-  for (const BackupFile& file : listing.files) {
-    if (file.unavailable) lost.push_back(file.stored);
+  for (const WantedFile& one : wanted) {
+    if (const BackupFile& file = listing.files[one.index]; file.unavailable) lost.push_back(file.stored);
   }
   KADENZA_CO_TRY(const auto earlier, co_await find_earlier_tags(context, std::move(folder), std::move(lost)));
-  for (BackupFile& file : listing.files) {
+  for (const WantedFile& one : wanted) {
+    BackupFile& file = listing.files[one.index];
     const auto found = earlier.find(file.stored.audio);
-    if (found == earlier.end() || file.undoes == file.stored.audio) continue;
+    if (found == earlier.end() || !file.unavailable) continue;
+    if (!substitute) {
+      if (found->second.audio != file.stored.audio) file.earlier_tags = found->second;
+      continue;
+    }
     file.stored = found->second;
     file.modified_ns = 0;
     file.unavailable.reset();
@@ -258,11 +278,23 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
   } else {
     if (!query.suspect && !query.originals)
       KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
+    std::optional<PathSet> undoable;
+    if (query.suspect && query.originals) {
+      KADENZA_CO_TRY(undoable, co_await undoable_paths(context, list));
+    }
     const auto& files = list->known().files();
     for (const auto& [path, file] : files) {
       if (is_original(path) && held_file(file)) {
         ++listing.originals;
-        if (query.originals) add_original(list->known(), path, query.suspect, listing, wanted);
+        if (query.originals) add_original(list->known(), path, undoable, listing, wanted);
+      }
+      if (const auto suspect = suspect_recording(path, file); suspect && !query.suspect) {
+        ++listing.originals;
+        if (query.originals) {
+          wanted.push_back({listing.files.size()});
+          listing.files.push_back(
+              {path_with_hash(path, suspect->audio), file.suspect->stamp.modified_ns, *suspect});
+        }
       }
       if (query.originals && !query.suspect) continue;
       // A deleted file must not keep a directory of its name from being restored.
@@ -275,7 +307,8 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
   if (!wanted.empty())
     KADENZA_CO_TRY_VOID(co_await locate_files(context, list->id(), listing, wanted, query.at.has_value()));
   if (query.suspect) repair_with_earlier_tags(list->known(), listing);
-  if (query.originals) KADENZA_CO_TRY_VOID(co_await use_earlier_tags(context, list->id(), listing));
+  if (!query.at)
+    KADENZA_CO_TRY_VOID(co_await use_earlier_tags(context, list->id(), listing, wanted, query.originals));
   KADENZA_CO_TRY(listing.left_out,
                  co_await file_lists::left_out(context.documents, list->id(), context.deadline()));
   std::ranges::sort(listing.files, {}, &BackupFile::path);

@@ -28,14 +28,15 @@ struct BackupFile {
   std::optional<core::Message> unavailable = {};  ///< why it cannot be read
   std::optional<core::Message> outdated = {};     ///< why the folder's later version has no backup
   std::shared_ptr<const core::Song> other_rip = {};
-  std::optional<core::Digest> undoes = {};  ///< of an original in a repair: the hash of the changed file
+  std::optional<library::FileSong> earlier_tags = {};  ///< a readable version of an unavailable file
 };
 
 struct BackupQuery {
   std::optional<core::WallTime> at;  ///< the folder as it was then
   bool suspect = false;              ///< only the good versions of suspect files
-  bool originals =
-      false;  ///< only the originals; with `suspect`, also the newest one of each other present file
+  /// Only the originals and the suspect recordings. With `suspect`, also the newest original of each other
+  /// file.
+  bool originals = false;
 
   friend bool operator==(const BackupQuery&, const BackupQuery&) = default;
 };

@@ -513,12 +513,11 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::find_local(std::string sele
   co_return found.local;
 }
 
-Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::string path,
-                                                  std::set<core::Digest> only) {
+Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::string path) {
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));
   auto settings = folder->state().settings;
-  if (only.empty() && std::erase(settings.erased, path) > 0) {
+  if (std::erase(settings.erased, path) > 0) {
     KADENZA_CO_TRY(folder, co_await reconfigure(settings));
     if (!stopped_) folder->start();
     KADENZA_CO_TRY_VOID(co_await scan_now(folder));
@@ -528,16 +527,16 @@ Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::str
   // named, and was not just waiting to be read.
   const PathSet scope{path};
   const bool is_postponed = folder->state().postponed.contains(path);
-  auto shown = only;
+  std::set<core::Digest> shown;
   for (const auto& [key, file] : folder->state().list->known().files()) {
     const auto held = held_file(file);
-    if (held && only.empty() && (file.suspect || is_original(key))) shown.insert(held->audio);
+    if (held && (file.suspect || is_original(key))) shown.insert(held->audio);
   }
   OriginalFilter is_given_up = [&](const std::string& changed, const core::Digest& hash) {
-    if (changed == path && only.empty()) return !is_postponed;
+    if (changed == path) return !is_postponed;
     return is_within(changed, scope) && shown.contains(hash);
   };
-  auto accepted = only.empty() ? accept_changes(folder->state(), path) : PathSet();
+  auto accepted = accept_changes(folder->state(), path);
   KADENZA_CO_TRY_VOID(co_await scan_now(folder));
   KADENZA_CO_TRY(auto changed, co_await accept_originals(folder->state(), std::move(is_given_up)));
   KADENZA_CO_TRY_VOID(co_await folder->state().list.save());

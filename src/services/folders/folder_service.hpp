@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -68,10 +67,9 @@ class FolderService {
   /// folder is offline.
   core::Task<core::Result<Pruned>> prune(std::string selector, bool with_copies, bool dry_run);
   /// Takes the suspect and postponed files within the relative `path` as edits, scans, and releases the
-  /// originals there. With `only`, it just releases the originals with these hashes. An erased `path` is read
+  /// originals there. An erased `path` is read
   /// again instead. Returns the number of paths. kConflict if the folder is offline.
-  core::Task<core::Result<std::uint64_t>> accept(std::string selector, std::string path,
-                                                 std::set<core::Digest> only = {});
+  core::Task<core::Result<std::uint64_t>> accept(std::string selector, std::string path);
   /// Excludes the relative `path`, and deletes its backup at once. The file itself is not touched.
   core::Task<core::Result<Erased>> erase(std::string selector, std::string path, bool dry_run);
 

@@ -3,11 +3,15 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <utility>
 
 #include "core/amendments.hpp"
+#include "core/holds.hpp"
 #include "core/song_editor.hpp"
+#include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/walk.hpp"
 #include "services/library/cue_tracks.hpp"
@@ -22,6 +26,7 @@ struct DroppedFile {
   std::string path;
   std::uint64_t modified_ns = 0;
   library::FileSong held;
+  std::optional<core::SongId> successor = {};  ///< the hold of a file with its audio that stays
 };
 
 /// Releases the holds of the files, recording each one's path and modification time.
@@ -33,9 +38,21 @@ core::Task<core::Result<void>> release_files(const Context& context, std::string
     auto named = release;
     named.path = path_of_key(files[index].path);
     named.modified_ns = files[index].modified_ns;
+    named.successor = files[index].successor;
+    if (named.successor) named.proof = core::Release::Proof::kSameAudio;
     return context.referenced_songs.release(folder, files[index].held, std::move(named), own);
   };
   co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
+}
+
+/// The dropped file may be that one's only backup, which the expiry guard then keeps.
+std::optional<core::SongId> hold_of_retagged_copy(const rules::ingest::KnownFiles& known,
+                                                  const rules::ingest::KnownFile& file,
+                                                  const PruneRequest& request) {
+  const auto copies = retagged_copies(known, file);
+  if (copies.empty() || request.whole_folder) return std::nullopt;
+  const auto held = *held_file(*known.find(copies.front()));
+  return core::Hold{held.id, request.folder}.id(held.audio);
 }
 
 void warn_song_stays(Pruned& pruned, const core::Song& song, const core::Message& why) {
@@ -114,6 +131,12 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
   }
   KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(songs, request.folder, files));
+  std::vector<library::FileSong> uncopied;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (!backup.files[i].readable_as) uncopied.push_back(files[i]);
+  }
+  KADENZA_CO_TRY(const auto earlier_tags,
+                 co_await find_earlier_tags(context, request.folder, std::move(uncopied)));
 
   Pruned pruned;
   if (!request.dry_run) KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
@@ -122,12 +145,15 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   listeners::IndexedJob decide = [&](std::size_t index) -> core::Task<core::Result<void>> {
     const auto& state = backup.songs[index];
     const auto id = songs[index].id;
-    if (state.removed || !state.exact || !seen.insert(id).second) co_return core::Result<void>();
+    // A song whose last retag was lost has gone back to the file's earlier version.
+    const auto earlier = earlier_tags.find(songs[index].audio);
+    if (state.removed || (!state.exact && earlier == earlier_tags.end())) co_return core::Result<void>();
     core::LookupRequest lookup;
     lookup.songs.push_back(id);
     KADENZA_CO_TRY(auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
     auto& song = found.songs.front();
-    if (!song) co_return core::Result<void>();
+    if (!song || (!state.exact && song->audio != earlier->second.audio) || !seen.insert(id).second)
+      co_return core::Result<void>();
     const bool is_lost = song->missing && backup.complete && state.copies == 0 && !state.stored_here;
     if (is_present(id) || (!is_lost && !request.with_copies)) {
       // With --all, the file is forgotten although its song stays for another folder.
@@ -157,22 +183,31 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   kept.merge(refused);
 
   std::vector<DroppedFile> dropped;
+  PathSet changed;
   for (std::size_t i = 0; i < paths.size(); ++i) {
     const auto* file = list->known().find(paths[i]);
     const auto is_kept = [&kept](const core::FileIdentity& song) { return kept.contains(song.song); };
     if (file == nullptr || (!file->deleted && !request.whole_folder) ||
         std::ranges::any_of(file->songs, is_kept))
       continue;
-    const bool has_copy = has_hold(paths[i]) && (backup.files[i].readable_as || !backup.complete);
+    const bool has_copy = has_hold(paths[i]) && (backup.files[i].readable_as ||
+                                                 earlier_tags.contains(files[i].audio) || !backup.complete);
     if (has_copy && !request.with_copies) continue;
     if (has_copy && backup.files[i].held) ++pruned.released;
+    if (has_copy && is_original(paths[i])) changed.emplace(path_of_key(paths[i]));
     if (request.dry_run) continue;
+    const auto successor = hold_of_retagged_copy(list->known(), *file, request);
     for (const auto& held : holds_of(*file)) {
       if (!is_listed_elsewhere(list->known(), paths[i], held))
-        dropped.push_back({paths[i], file->stamp.modified_ns, held});
+        dropped.push_back({paths[i], file->stamp.modified_ns, held, successor});
     }
     list.erase(paths[i], context.clock.wall_now());
   }
+  if (!changed.empty())
+    pruned.warnings.push_back(core::message("folder_prune_originals",
+                                            "This includes the earlier audio of changed files ({}), such as "
+                                            "{}. Nobody has accepted those changes.",
+                                            changed.size(), display_path(*changed.begin())));
   if (request.dry_run) co_return pruned;
   const core::Release release{
       .cause = core::Release::Cause::kPruned,

@@ -52,7 +52,7 @@ def degrade(run, random):
 
 
 def repair_within(run, node, place, *options):
-    """Repairing gives up the version that it replaces. For a directory, it needs --changed to undo a change."""
+    """Repairing gives up no recording, only a suspect version. For a directory, it needs --changed to undo a change."""
     folder, root = run.model.folders[node.name], node.disk.root
     run.scan(node)
     run.note(f"{node.name} repairs {place or 'its folder'} {' '.join(options)}")
@@ -80,7 +80,9 @@ def repair_within(run, node, place, *options):
         else:
             assert path in folder.flagged or path == place or options, "it has undone a change unasked"
             run.model.write(node.name, path, file)
-            run.model.give_up(node.name, [before])
+            folder.undone.add((path, file))
+            if path in folder.flagged:
+                run.model.give_up(node.name, [before])
 
 
 def pick_place(random, path):
@@ -90,7 +92,9 @@ def pick_place(random, path):
 
 @step(10)
 def repair(run, random):
-    node, path = pick(random, overwritten_paths(run, online_nodes(run)))
+    folders = run.model.folders
+    node, path = pick(random, ((node, path) for node, path in overwritten_paths(run, online_nodes(run))
+                               if (path, folders[node.name].present[path]) not in folders[node.name].undone))
     place = pick_place(random, path)
     changed = place != path and random.random() < 0.5 and keeps_originals(node.binary)
     before = run.model.folders[node.name].present[path]

@@ -53,6 +53,7 @@ class Folder:
     suspect: dict = dataclasses.field(default_factory=dict)  # path of a damaged file: the good one
     doubtful: set = dataclasses.field(default_factory=set)  # overwritten paths, which the node may find suspect or not
     flagged: set = dataclasses.field(default_factory=set)  # those of them that it does
+    undone: set = dataclasses.field(default_factory=set)  # each (path, file) that a repair has brought back
     backup: dict = dataclasses.field(default_factory=dict)  # path: (claim, modification time) that a restore must give
     snapshots: list = dataclasses.field(default_factory=list)
 

@@ -60,6 +60,7 @@ const unsupportedExtensions = [
   '.mlp',
   '.mod',
   '.mp1',
+  '.ofc',
   '.ofr',
   '.ofs',
   '.oma',
@@ -74,6 +75,7 @@ const unsupportedExtensions = [
   '.voc',
   '.vqf',
   '.w64',
+  '.wvc',
   '.xm',
 ];
 const systemFolders = [

@@ -39,11 +39,16 @@ bool has_audio_of(const KnownFile& later, const KnownFile& earlier) {
   const bool have_packets = later.audio.packets != core::Digest{} && earlier.audio.packets != core::Digest{};
   if (have_packets && later.audio.packets == earlier.audio.packets) return true;
   if (later.audio.packets == now->audio || earlier.audio.packets == before->audio) return false;
-  if (state_same_audio(later, earlier)) return later.audio.state == AudioCheck::State::kDecoded;
+  // Neither of the hashes below covers the sample rate.
+  const bool same_length = std::chrono::abs(later.duration - earlier.duration) <= core::kSameAudioTolerance;
+  if (state_same_audio(later, earlier)) {
+    // A file that fails its own MD5 may have more audio than that covers.
+    const bool had_more = earlier.audio.state == AudioCheck::State::kCorrupt && before->size > now->size;
+    return later.audio.state == AudioCheck::State::kDecoded && same_length && !had_more;
+  }
   // An entry of 0.6.0 has only these hashes: of its packets, or of the tracks that were decoded from an
   // image.
-  return !have_packets && have_same_streams(later, earlier) &&
-         std::chrono::abs(later.duration - earlier.duration) <= core::kSameAudioTolerance;
+  return !have_packets && have_same_streams(later, earlier) && same_length;
 }
 
 Task<Result<AudioCheck>> check_audio(const Context& context, library::ReferencedFile& opened, bool decode) {

@@ -129,17 +129,18 @@ bool begins_with_file(const std::string& path, const library::FileSong& start) {
   return hash.finish() == start.audio;
 }
 
-/// A valid recording is suspect too if it is shorter or has kept the old date. So unless it is the start of
-/// its successor, such a version is treated as any other.
+/// Another recording is suspect too if it is shorter, has a bad frame or has kept the old date. So a version
+/// counts as damage only if it is no audio, was changed in place, or is the start of its successor.
 Task<Result<void>> supersede_suspect(FolderState& folder, const Version& old, library::FileSong suspect,
                                      std::string successor) {
   using Kind = rules::ingest::Damage::Kind;
   const std::string no_key;
   const auto& damage = *old.file.suspect;
   if (is_listed_elsewhere(folder.list->known(), no_key, suspect)) co_return Result<void>();
-  bool is_damage = damage.kind == Kind::kSameTime ? suspect.size == old.file.stamp.size &&
-                                                        damage.stamp.modified_ns == old.file.stamp.modified_ns
-                                                  : damage.kind != Kind::kShorter;
+  const bool in_place =
+      suspect.size == old.file.stamp.size &&
+      (damage.kind == Kind::kUndecodable || damage.stamp.modified_ns == old.file.stamp.modified_ns);
+  bool is_damage = in_place || damage.kind == Kind::kUnparsable;
   auto compare = [&] { return begins_with_file(folder.absolute(successor), suspect); };
   if (!is_damage) is_damage = co_await core::run_on(folder.context.disk, std::move(compare));
   if (is_damage) co_return co_await release_version(folder, old, suspect, successor, Proof::kNoAudio, no_key);
@@ -162,6 +163,53 @@ std::vector<std::string> originals_of(const rules::ingest::KnownFiles& known, st
   std::ranges::sort(keys, std::greater(),
                     [&known](const std::string& key) { return known.find(key)->until; });
   return keys;
+}
+
+std::vector<std::string> retagged_copies(const rules::ingest::KnownFiles& known, const KnownFile& file) {
+  if (file.songs.empty()) return {};
+  std::vector<std::string> paths = known.paths_with(file.songs.front().stream);
+  std::erase_if(paths, [&](const std::string& path) {
+    const KnownFile& copy = *known.find(path);
+    return copy.deleted || !has_audio_of(copy, file) || held_file(copy)->audio == held_file(file)->audio;
+  });
+  return paths;
+}
+
+Task<Result<PathSet>> undoable_paths(const Context& context, SharedFileList& list) {
+  using State = rules::ingest::AudioCheck::State;
+  struct Change {
+    KnownFile now, original;
+    core::WallTime now_first_ended =
+        core::WallTime::max();  ///< `original.until` becomes the same for its audio
+  };
+  std::map<std::string, Change> changes;
+  const auto& known = list->known();
+  for (const Version& original : all_originals(known)) {
+    const std::string path(path_of_key(original.path));
+    const KnownFile* now = known.find(path);
+    if (now == nullptr || now->deleted || original.file.until == core::WallTime() ||
+        originals_of(known, path).front() != original.path)
+      continue;
+    if (original.file.audio.state != State::kCorrupt || now->audio.state == State::kCorrupt)
+      changes.emplace(path, Change{*now, original.file});
+  }
+  PathSet undoable;
+  if (changes.empty()) co_return undoable;
+  file_lists::FileVisitor note = [&changes](const std::string& path, const KnownFile& version) {
+    const auto found = changes.find(path);
+    if (found == changes.end() || version.until == core::WallTime()) return;
+    Change& change = found->second;
+    if (has_audio_of(change.now, version))
+      change.now_first_ended = std::min(change.now_first_ended, version.until);
+    if (has_audio_of(change.original, version))
+      change.original.until = std::min(change.original.until, version.until);
+  };
+  KADENZA_CO_TRY_VOID(co_await file_lists::visit_versions(context.documents, list->id(), std::move(note),
+                                                          context.deadline()));
+  for (const auto& [path, change] : changes) {
+    if (change.original.until <= change.now_first_ended) undoable.insert(path);
+  }
+  co_return undoable;
 }
 
 Task<Result<void>> supersede(FolderState& folder, Version old, std::string successor) {

@@ -29,6 +29,13 @@ bool is_recording(std::string_view path, const rules::ingest::KnownFile& file);
 /// The keys of the originals of `path`, the newest first.
 std::vector<std::string> originals_of(const rules::ingest::KnownFiles& known, std::string_view path);
 
+/// The present files that have the audio of `file` in other bytes, such as retagged copies.
+std::vector<std::string> retagged_copies(const rules::ingest::KnownFiles& known,
+                                         const rules::ingest::KnownFile& file);
+/// The changed files that a repair may replace with their newest originals: not if that one is corrupt, or if
+/// the path had its present audio first. Reads the list's history if there are any.
+core::Task<core::Result<PathSet>> undoable_paths(const Context& context, SharedFileList& list);
+
 /// Releases or keeps a version that the entry at `successor` has replaced at the time `old.file.until`.
 core::Task<core::Result<void>> supersede(FolderState& folder, file_lists::Version old, std::string successor);
 

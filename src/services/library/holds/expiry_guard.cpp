@@ -52,7 +52,7 @@ bool ends_by_command(const Overwrite& last) {
 
 Task<Result<void>> check_expendable(const Editing& editing, Song row, core::Deadline deadline) {
   const auto first = core::release_of(row);
-  if (!first || first->cause != Release::Cause::kOverwritten) co_return Result<void>();
+  if (!first || (first->cause != Release::Cause::kOverwritten && !first->successor)) co_return Result<void>();
   // An empty file has no hold.
   if (!first->successor && first->proof != Release::Proof::kNone) co_return Result<void>();
 

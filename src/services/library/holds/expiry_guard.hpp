@@ -5,8 +5,8 @@
 
 namespace kadenza::services::library {
 
-/// Decides whether a released row may be marked as expired. Only an overwritten file of a library folder is
-/// ever refused, because every other release comes from a person's command.
+/// Decides whether a released row may be marked as expired. Only a folder's file that was overwritten, or
+/// pruned while a retagged copy stayed, is ever refused: in every other release a person gave up the audio.
 ///
 /// The release of an overwritten file names the hold of its successor, so the versions of a path form a
 /// chain. A file passes if a node other than the folder's verifies a whole later version now, and every

@@ -55,7 +55,7 @@ TEST(AudioProof, TrustsOnlyWhatWasRead) {
     EXPECT_TRUE(rules::ingest::decode_known_file(rules::ingest::encode_known_file(later)) == later)
         << one.name;
     later.duration *= 3;
-    EXPECT_FALSE(one.before == none && has_audio_of(later, earlier))
+    EXPECT_FALSE(one.before != one.after && has_audio_of(later, earlier))
         << one.name << ", at a damaged sample rate";
   }
 }
