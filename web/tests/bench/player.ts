@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 
 import type { Browser, Page } from 'playwright-core';
 
-import { launch, listen, playsFor, signIn, visitor } from '../e2e/browser';
+import { launchDesktop, listen, playsFor, signIn, visitor } from '../e2e/browser';
 import { KadenzaNode, tone } from '../e2e/node';
 
 interface Task {
@@ -57,7 +57,7 @@ const scriptBytes = (page: Page) =>
   });
 
 async function firstView(browser: Browser, task: Task, samples: Samples): Promise<void> {
-  const { context, page } = await visitor(browser);
+  const { context, page } = await visitor(browser, { reducedMotion: 'no-preference' });
   await page.goto(await oneTimeLink(task), { waitUntil: 'commit' });
   samples.firstView.push(await viewTime(page));
   samples.scriptBytes.push(await scriptBytes(page));
@@ -90,7 +90,7 @@ function searchTime(page: Page, text: string): Promise<number> {
 
 /** From the click until the first sound. */
 async function playTime(browser: Browser, task: Task): Promise<number> {
-  const { context, page } = await visitor(browser);
+  const { context, page } = await visitor(browser, { reducedMotion: 'no-preference' });
   await listen(page);
   await page.goto(await oneTimeLink(task));
   await viewTime(page);
@@ -122,7 +122,7 @@ async function playTime(browser: Browser, task: Task): Promise<number> {
 /** The longest silence in what is heard of an album of three tones. */
 async function longestSilence(browser: Browser): Promise<number> {
   const node = await KadenzaNode.start();
-  const { context, page } = await visitor(browser);
+  const { context, page } = await visitor(browser, { reducedMotion: 'no-preference' });
   try {
     const songs = await Promise.all([500, 700, 900].map((hertz, index) =>
       node.upload(tone(hertz, 5), { title: `Part ${index + 1}`, artist: 'Gapless', album: 'One Piece', track: String(index + 1) })));
@@ -191,10 +191,10 @@ async function longPlaylist(page: Page, { url, token, rounds }: Task, samples: S
 
 async function measure(task: Task): Promise<Samples> {
   const samples: Samples = { scriptBytes: [], firstView: [], secondView: [], search: [], play: [], silence: [], playlist: [], wholePlaylist: [], frames: [] };
-  const browser = await launch();
+  const browser = await launchDesktop();
   try {
     for (let round = 0; round < task.rounds; round += 1) await firstView(browser, task, samples);
-    const { context, page } = await visitor(browser);
+    const { context, page } = await visitor(browser, { reducedMotion: 'no-preference' });
     await page.goto(await oneTimeLink(task));
     await viewTime(page);
     for (const text of task.searches) samples.search.push(await searchTime(page, text));

@@ -28,13 +28,13 @@ export async function loaded(page: Page): Promise<void> {
 /** The serious accessibility faults of a page, once it has loaded. The context needs `bypassCSP`. */
 export async function violations(page: Page): Promise<string[]> {
   await loaded(page);
-  return page.evaluate(async (source) => {
-    (0, eval)(source);
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate((source) => void (0, eval)(source), axe);
+  return page.evaluate(async () => {
     const found = await (window as unknown as { axe: { run(options: object): Promise<AxeResults> } }).axe.run({
       resultTypes: ['violations'],
     });
     return found.violations
       .filter(({ impact }) => impact === 'serious' || impact === 'critical')
       .map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`);
-  }, axe);
+  });
 }

@@ -7,10 +7,17 @@ import { until, type KadenzaNode } from './node';
 export const launch = (...more: string[]): Promise<Browser> => launchAt(process.env.HOME ?? '/', ...more);
 
 /** With the certificates and settings of that home folder. */
-export function launchAt(home: string, ...more: string[]): Promise<Browser> {
+export const launchAt = (home: string, ...more: string[]): Promise<Browser> =>
+  // The shell builds no window for each visitor, and a code cache would never be read.
+  start('/usr/bin/chromium-headless-shell', home, ['--v8-cache-options=none', ...more]);
+
+/** The whole browser, for measurements. */
+export const launchDesktop = (): Promise<Browser> => start('/usr/bin/chromium', process.env.HOME ?? '/', []);
+
+function start(executablePath: string, home: string, more: string[]): Promise<Browser> {
   return chromium.launch({
     env: { ...process.env, HOME: home } as Record<string, string>,
-    executablePath: '/usr/bin/chromium',
+    executablePath,
     handleSIGINT: false, // Playwright's handler would keep the worker alive after Ctrl-C
     handleSIGTERM: false,
     handleSIGHUP: false,
@@ -23,7 +30,8 @@ export function launchAt(home: string, ...more: string[]): Promise<Browser> {
 
 /** A page of a new visitor. What goes wrong inside it is thrown by `complaints()`. */
 export async function visitor(browser: Browser, options: BrowserContextOptions = {}): Promise<{ context: BrowserContext; page: Page; complaints: () => string[] }> {
-  const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1280, height: 840 }, ...options });
+  // Without a GPU, the animation beside a playing song costs more than the rest of the test.
+  const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1280, height: 840 }, reducedMotion: 'reduce', ...options });
   context.setDefaultTimeout(90_000);
   const page = await context.newPage();
   const heard: string[] = [];

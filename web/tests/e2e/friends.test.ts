@@ -33,7 +33,7 @@ beforeAll(async () => {
     body,
     headers: { 'Content-Type': 'application/json' },
   }));
-  ({ page, complaints } = await visitor(browser, { reducedMotion: 'reduce' }));
+  ({ page, complaints } = await visitor(browser));
   await listen(page);
   await signIn(page, node);
   await page.getByText('Add a music folder').waitFor();

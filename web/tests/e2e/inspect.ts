@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 
 import { violations } from './axe';
 
-const inspected: BrowserContextOptions = { bypassCSP: true, reducedMotion: 'reduce' };
+const inspected: BrowserContextOptions = { bypassCSP: true };
 export const phone: BrowserContextOptions = {
   ...inspected,
   viewport: { width: 360, height: 640 },

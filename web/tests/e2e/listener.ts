@@ -49,7 +49,7 @@ export class Listener {
 
   /** Signs in on a new device, whose output is tapped. */
   static async open(browser: Browser, account: Account, options: BrowserContextOptions = {}): Promise<Listener> {
-    const { context, page, complaints } = await visitor(browser, { reducedMotion: 'reduce', ...options });
+    const { context, page, complaints } = await visitor(browser, options);
     await tapOutput(context);
     await context.addInitScript(() => {
       if (location.host) localStorage['kadenza.preferences'] ??= '{"levelling":false,"autoplay":false}';

@@ -18,11 +18,11 @@ export const sleep = (ms: number) => new Promise((done) => setTimeout(done, ms))
 /** The first true answer of a condition, asked again and again until the deadline. */
 export async function until<T>(what: string, condition: () => T | Promise<T>, ms = 60_000): Promise<NonNullable<T>> {
   const deadline = Date.now() + ms;
-  for (;;) {
+  for (let pauseMs = 25; ; pauseMs = Math.min(1.2 * pauseMs, 100)) {
     const answer = await condition();
     if (answer) return answer;
     if (Date.now() > deadline) throw new Error(`not within ${ms} ms: ${what}`);
-    await sleep(25);
+    await sleep(pauseMs);
   }
 }
 

@@ -238,12 +238,14 @@ describe('finding and playing', () => {
       await until('its loudness is known', () => node.api(`/songs/${song.id}/waveform`).then(() => true, () => false));
     const albums = await Promise.all(songs.map((song) => node.api<{ album_id: string }>(`/songs/${song.id}`)));
     await signIn(page, node);
-    /** Decibels of what is heard of it, after three seconds. A busy machine puts silence into some blocks. */
+    /** Decibels of what is heard of it, once a late gain has faded in. A busy machine puts silence into some blocks. */
     const levelOf = async (index: number) => {
+      const loudness = page.waitForResponse(`**/songs/${songs[index].id}/waveform`);
       await page.goto(`${node.url}/album/${albums[index].album_id}`);
       await page.getByRole('button', { name: /^Play (Quiet|Loud)/ }).first().click();
       await until('it plays', async () => new RegExp(['Quiet', 'Loud'][index]).test(await visibleText(page, '.dock')));
-      await playsFor(page, 3);
+      await loudness;
+      await playsFor(page, 4);
       return page.evaluate(() => {
         const { heard } = window as unknown as { heard: Float32Array[] };
         const peaks = heard.map((block) => Math.max(...block)).filter(Boolean);
@@ -315,7 +317,7 @@ describe('everywhere', () => {
     const { album_id, artist_id } = songs.items[0];
     for (const colorScheme of ['dark', 'light'] as const) {
       // axe is put in by the test, which the page's policy rightly forbids.
-      const { page, context } = await visitor(browser, { colorScheme, bypassCSP: true, reducedMotion: 'reduce' });
+      const { page, context } = await visitor(browser, { colorScheme, bypassCSP: true });
       await page.goto(node.url);
       await check(page, `sign in, ${colorScheme}`);
       await signIn(page, node, `/album/${album_id}`);

@@ -53,7 +53,7 @@ it('prints a link that shows the album and three nodes, and ends them when it is
   const { page, context, complaints } = await visitor(browser);
   await listen(page);
   await page.goto(link);
-  await page.locator('main article').first().waitFor();
+  await page.getByText('Latest addition').waitFor();
   await page.getByRole('button', { name: 'Play', exact: true }).first().click();
   await playsFor(page, 1);
   await page.getByRole('link', { name: 'Network' }).first().click();

@@ -110,11 +110,18 @@ export async function sound(page: Page): Promise<Sound | null> {
 }
 
 /** Waits until the page sounds that song, at `fromS` or later. */
-export const sounds = (page: Page, title: string, fromS = 0): Promise<Sound> =>
-  until(`${title} sounds from ${fromS} s on`, async () => {
-    const heard = await sound(page);
-    return heard?.title === title && heard.positionS >= fromS ? heard : null;
-  });
+export async function sounds(page: Page, title: string, fromS = 0): Promise<Sound> {
+  let heard: Sound | null = null;
+  try {
+    return await until(`${title} sounds from ${fromS} s on`, async () => {
+      heard = await sound(page);
+      return heard?.title === title && heard.positionS >= fromS ? heard : null;
+    });
+  } catch (cause) {
+    const shown = await page.getByRole('region', { name: /^(Player|Listening session)$/ }).allInnerTexts();
+    throw new Error(`${cause}; ${JSON.stringify({ heard, shown })}`, { cause });
+  }
+}
 
 /** Waits for half a second of silence, which is longer than the gap of a seek. */
 export async function fallsSilent(page: Page): Promise<void> {
