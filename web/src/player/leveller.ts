@@ -12,7 +12,8 @@ const eventually: Wait = (answer) => answer.catch(() => null);
 const inTime: Wait = (answer) =>
   Promise.race([eventually(answer), new Promise<null>((done) => setTimeout(() => done(null), timeoutMs))]);
 
-const trackLevel = async (song: Song, wait: Wait): Promise<Level | null> => (await wait(factsOf(song.id)))?.loudness ?? null;
+const trackLevel = async (song: Song, wait: Wait): Promise<Level | null> =>
+  (await wait(factsOf(song.id)))?.loudness ?? null;
 
 /** Measured by the server; while it is still analysing, from ReplayGain tags or the song that starts. */
 async function albumLevel(song: Song, answer: ReturnType<typeof albumLoudness>, wait: Wait): Promise<Level | null> {
