@@ -234,13 +234,21 @@ def test_a_prune_counts_the_earlier_tags_of_a_lost_retag_as_its_copy(world):
     scan(ana, {})
     world.start(ben)
     world.connect()
-    wait_until(lambda: {song["audio_hash"] for song in collection.songs(ana).values()} == set(map(digest, old.values())),
+    wait_until(lambda: {one["audio_hash"] for one in collection.songs(ana).values()} == set(map(digest, old.values())),
                "the song plays its earlier file")
     assert command(ana, "folder", "prune")["removed"] == 0
     assert world.restored(ben, "folder", "restore", ana.disk.id, "--other-rips") == old
     # The record of a song that has gone back looks like an upload's.
     (warning,) = command(ana, "folder", "prune", "--all")["warnings"]
     assert "Remove it in the player" in str(warning)
+
+
+def test_a_folder_whose_remaining_music_is_in_an_unsupported_format_is_not_offline(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, album("Tides", 10, tracks=1) | {"Tapes/1.shn": b"ajkg one"})
+    (ana.disk.root / "Tides/1.mp3").unlink()
+    back_up(ana, {"Tapes/2.shn": b"ajkg two"})
+    assert digest(b"ajkg two") in ben.blobs()
 
 
 def test_the_folder_of_a_disabled_account_is_backed_up(world):

@@ -83,7 +83,7 @@ Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays) {
   std::multiset<std::pair<std::uint64_t, std::uint64_t>> gone;
   std::string example;
   for (const auto& [path, file] : folder.list->known().files()) {
-    if (file.deleted || file.songs.empty() || is_within(path, scan.walk.unreachable)) continue;
+    if (file.deleted || !is_recording(path, file) || is_within(path, scan.walk.unreachable)) continue;
     if (!scan.walk.is_gone(path)) co_return false;
     gone.emplace(file.stamp.size, file.stamp.modified_ns);
     example = path;
@@ -91,7 +91,7 @@ Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays) {
   std::size_t strays = 0;
   for (const auto& [directory, files] : scan.walk.changed) {
     for (const WalkedFile& file : files) {
-      if (!is_song_path(file.seen.path)) continue;
+      if (!is_recording(file.seen.path, {})) continue;
       if (gone.contains({file.seen.stamp.size, file.seen.stamp.modified_ns})) co_return false;
       ++strays;
     }

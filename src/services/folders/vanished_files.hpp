@@ -8,7 +8,7 @@
 /// the file list first. Runs on the context's strand.
 namespace kadenza::services::folders {
 
-/// Whether the folder looks like a mount point without its disk: every song's file is gone, none has moved or
+/// Whether the folder looks like a mount point without its disk: every audio file is gone, none has moved or
 /// been excluded, and at most a few strays are there instead. With `trust_strays`, those count as its music.
 core::Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays);
 

@@ -17,6 +17,7 @@
 #include "rules/ingest/text.hpp"
 #include "rules/scanning/directory_reader.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/disc_images.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/hung_paths.hpp"
 
@@ -286,7 +287,7 @@ class Walker {
       if (is_within(path, walk_.scope) || on_the_way_.contains(path))
         pending_.push_back({std::move(path), parent.rules, linked, parent.parent_device, std::move(real)});
     } else if (status.is_regular()) {
-      walk_.has_audio = walk_.has_audio || is_song_path(path);
+      walk_.has_audio = walk_.has_audio || has_audio_name(path) || has_disc_image_name(path);
       files.push_back({{std::move(path), status.stamp}, true});
     }
   }

@@ -100,7 +100,8 @@ class Run:
 
     def scan(self, node, wait=True):
         """While a friend is online with space, every file must get backed up. Earlier releases do not promise that."""
-        if node not in self.world.running or not self.model.folders[node.name].albums():
+        present = self.model.folders[node.name].present.values()
+        if node not in self.world.running or not any(file.track or (file.audio and node.disk.id) for file in present):
             return
         is_old = node in self.old_nodes()
         if self.world.is_whole and not is_old:
