@@ -72,6 +72,7 @@ def finish(run, random):
     run.perform(steps.release_everything, random)
     run.perform(steps.pass_days, random, RETENTION_DAYS - 1)
     run.perform(steps.pass_days, random, 2)
+    run.perform(steps.empty_earlier_versions)
     run.check_freed(pool().values())
     run.check_most_steps_succeeded()
 

@@ -76,7 +76,9 @@ def upload_file(run, node, songs, file, flags):
         for upgraded in upgradable:
             release(run, songs, upgraded, songs[upgraded][:1])
     if result["removed"]:
-        assert "restore" not in flags and song not in songs, result
+        # A cut-off node may list the winner of a conflict while it still stores the loser, which was removed.
+        is_removed_loser = not run.world.is_whole and playing.sounds_like(file) and playing not in songs.get(song, [])
+        assert "restore" not in flags and (song not in songs or is_removed_loser), result
         run.note("  skipped: its song was removed")
     elif playing == file or result["added"]:
         acknowledge(run, song, file)
@@ -532,3 +534,17 @@ def release_everything(run, random):
         wait_for_none(lambda: forget_folder(run, source), "the folder is forgotten")
     wait_for_none(remove_the_rest, "the library is empty")
     run.model.release_all()
+
+
+def empty_earlier_versions(run):
+    """A replica that never got a folder's later file keeps the one that it has as `unlisted` when the song expires."""
+    node = run.world.nodes[0]
+    retagged = {file for folder in run.model.folders.values() for _, file in folder.ever if folder.was_retagged(file)}
+
+    def empty_the_rest():
+        for entry in trash(node):
+            if entry["cause"] == "unlisted" and pool()[entry["hash"]] in retagged:
+                empty_entry(run, node, {}, entry)
+        return run.copies(retagged)
+
+    wait_for_none(empty_the_rest, "the earlier versions are freed")
