@@ -50,8 +50,8 @@ def copy_from_failing_disk(run, random):
         status, trashed = node.disk.status(), {(entry.get("path"), entry["hash"]) for entry in trash(node)}
         for path, file in album.items():
             if not any(map(file.is_version_of, known)):
-                assert status[path].get("changed") or status[path].get("suspect"), status[path]
-                assert (path, file.hash) not in trashed
+                assert status[path].get("changed") or status[path].get("suspect"), f"taken for a retag: {status[path]}"
+                assert (path, file.hash) not in trashed, f"the good version of {path} is in the trash"
 
 
 @step(2)
