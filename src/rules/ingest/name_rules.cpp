@@ -15,10 +15,9 @@ constexpr auto kAudioExtensions = std::to_array<std::string_view>(
      ".m2a",  ".m4a",  ".m4b", ".m4r",  ".mka",  ".mp+",  ".mp2",  ".mp3",  ".mp4",  ".mpa", ".mpc",
      ".mpga", ".mpp",  ".oga", ".ogg",  ".opus", ".wav",  ".wave", ".weba", ".webm", ".wma", ".wv"});
 constexpr auto kUnsupportedExtensions = std::to_array<std::string_view>(
-    {".aa",  ".aa3",   ".aax",  ".ac3", ".amr", ".at3", ".au",   ".awb", ".caf", ".dff",
-     ".dts", ".dtshd", ".eac3", ".ec3", ".m4p", ".mid", ".midi", ".mlp", ".mod", ".mp1",
-     ".ofc", ".ofr",   ".ofs",  ".oma", ".ra",  ".s3m", ".shn",  ".snd", ".spx", ".tak",
-     ".thd", ".tta",   ".voc",  ".vqf", ".w64", ".wvc", ".xm"});
+    {".aa",   ".aa3", ".aax", ".ac3", ".amr",  ".at3", ".au",  ".awb", ".caf", ".dff", ".dts", ".dtshd",
+     ".eac3", ".ec3", ".m4p", ".mid", ".midi", ".mlp", ".mod", ".mp1", ".ofr", ".ofs", ".oma", ".ra",
+     ".s3m",  ".shn", ".snd", ".spx", ".tak",  ".thd", ".tta", ".voc", ".vqf", ".w64", ".xm"});
 constexpr auto kSystemFolders =
     std::to_array<std::string_view>({"$recycle.bin", "#recycle", "#snapshot", "@eadir", "@recently-snapshot",
                                      "@recycle", "__macosx", "~snapshot", "lost+found"});

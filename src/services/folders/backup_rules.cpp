@@ -66,7 +66,10 @@ bool is_parsed_as_audio(std::string_view path) {
 
 bool has_audio_name(std::string_view path) {
   const auto kind = rules::ingest::file_kind(rules::ingest::name_of(path));
-  return kind != rules::ingest::FileKind::kOther && kind != rules::ingest::FileKind::kMetadata;
+  if (kind != rules::ingest::FileKind::kOther) return kind != rules::ingest::FileKind::kMetadata;
+  // Correction files are no songs, but the lossless part of a hybrid WavPack or OptimFROG file.
+  const auto extension = rules::ingest::lower_extension(path);
+  return extension == ".wvc" || extension == ".ofc";
 }
 
 std::string album_directory(std::string_view directory) {

@@ -60,7 +60,6 @@ const unsupportedExtensions = [
   '.mlp',
   '.mod',
   '.mp1',
-  '.ofc',
   '.ofr',
   '.ofs',
   '.oma',
@@ -75,7 +74,6 @@ const unsupportedExtensions = [
   '.voc',
   '.vqf',
   '.w64',
-  '.wvc',
   '.xm',
 ];
 const systemFolders = [
