@@ -247,8 +247,8 @@ def test_a_folder_whose_remaining_music_is_in_an_unsupported_format_is_not_offli
     ana, ben = world.join(), world.join()
     back_up(ana, album("Tides", 10, tracks=1) | {"Tapes/1.shn": b"ajkg one"})
     (ana.disk.root / "Tides/1.mp3").unlink()
-    back_up(ana, {"Tapes/2.shn": b"ajkg two"})
-    assert digest(b"ajkg two") in ben.blobs()
+    scan(ana, {"Tapes/2.shn": b"ajkg two"})
+    wait_until(lambda: digest(b"ajkg two") in ben.blobs(), "the new file is backed up")
 
 
 def test_the_folder_of_a_disabled_account_is_backed_up(world):
