@@ -30,7 +30,7 @@ function start(executablePath: string, home: string, more: string[]): Promise<Br
 
 /** A page of a new visitor. What goes wrong inside it is thrown by `complaints()`. */
 export async function visitor(browser: Browser, options: BrowserContextOptions = {}): Promise<{ context: BrowserContext; page: Page; complaints: () => string[] }> {
-  // Without a GPU, the animation beside a playing song costs more than the rest of the test.
+  // Without a GPU, the CPU would draw every frame of the animation beside a playing song.
   const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1280, height: 840 }, reducedMotion: 'reduce', ...options });
   context.setDefaultTimeout(90_000);
   const page = await context.newPage();
