@@ -44,7 +44,8 @@ def low_port():
     return next(filter(all_free, RUN_PORTS))
 
 
-def test_a_port_of_another_program(node, run, tmp_path):
+def test_a_port_of_another_program(new_node, run, tmp_path):
+    node = new_node(port=low_port())
     before = node.json("/songs")
     assert run("--nodes", "1", "--http", f"127.0.0.1:{node.port}").wait(120) == 1
     said = (tmp_path / "said").read_text()
