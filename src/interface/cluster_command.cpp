@@ -16,6 +16,7 @@
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/secret_input.hpp"
+#include "interface/stopped_node.hpp"
 #include "interface/table.hpp"
 
 namespace kadenza::interface {
@@ -89,13 +90,53 @@ void print_remaining_access(const json::value& removal, Console& console) {
               << '\n';
 }
 
+core::Result<json::object> invitation_params(const CommandLine& line) {
+  KADENZA_TRY(const auto lifetime, parse_duration(line.invite_options.expires));
+  json::object params{{"name", line.invite_options.name}, {"expires_seconds", lifetime.count()}};
+  for (const std::string name : {"friend", "replace", "address"}) {
+    const auto& given = line.invite->get_option("--" + name)->results();
+    if (!given.empty()) params[name] = given.back();
+  }
+  if (params.contains("address")) KADENZA_TRY_VOID(parse_peer_address(core::json_text(params, "address")));
+  if (line.removal_confirmed) params["confirmed"] = true;
+  return params;
+}
+
+/// An older node ignores the parameters that it does not know, and makes a plain invitation.
+core::Result<json::value> ask_for_invitation(const CommandLine& line, const json::object& params) {
+  KADENZA_TRY(json::value answer, ask(line, "invite", params));
+  const auto ignored = [&](const char* param, const char* field) {
+    return params.contains(param) && core::json_member(answer, field).is_null();
+  };
+  if (ignored("friend", "friend") || ignored("replace", "replaces") || ignored("address", "dials"))
+    return fail(Errc::kConflict,
+                tr("The running node is too old for this kind of invitation. Restart it with this release."));
+  return answer;
+}
+
+std::string purpose_of(const json::value& invitation) {
+  if (const std::string old = text_of(invitation, "replaces"); !old.empty())
+    return trf("Using this token removes {} for good. The new machine gets its name, account and folders.",
+               old);
+  const std::string name = text_of(invitation, "friend");
+  if (name.empty())
+    return tr(
+        "This token is for another machine of yours: its commands act as the user admin. For a friend's "
+        "machine, use --friend NAME.");
+  if (!core::json_flag(invitation, "new_account"))
+    return trf("The new machine's commands will act as the existing user {}.", name);
+  return trf(
+      "Joining creates the account {} and shows its password. A friend who brings a library keeps its "
+      "accounts instead.",
+      name);
+}
+
 }  // namespace
 
 ExitCode run_invite(const CommandLine& line, Console& console) {
-  const auto lifetime = parse_duration(line.invite_options.expires);
-  if (!lifetime) return misused(console, lifetime.error(), line.client.json);
-  const auto answer =
-      ask(line, "invite", {{"name", line.invite_options.name}, {"expires_seconds", lifetime->count()}});
+  const auto params = invitation_params(line);
+  if (!params) return misused(console, params.error(), line.client.json);
+  const auto answer = ask_for_invitation(line, *params);
   if (!answer) return failed(console, answer.error(), line.client.json);
   if (line.client.json) {
     print_json(console, *answer);
@@ -105,10 +146,17 @@ ExitCode run_invite(const CommandLine& line, Console& console) {
   std::string command = text_of(*answer, "command");
   if (command.empty())  // the running node is of an older release
     command = "kadenza serve --rpc 0.0.0.0:4748 --join " + text_of(*answer, "token");
+  console.err << purpose_of(*answer) << '\n';
   console.err << trf("Valid for one node, until {}. On its machine, run:", text_of(*answer, "expires"))
               << "\n  " << command << '\n'
               << tr("If it has the Debian package, run this instead:") << "\n  sudo kadenza-setup --join "
               << text_of(*answer, "token") << '\n';
+  if (const auto dials = core::json_texts(*answer, "dials"); !dials.empty()) {
+    console.err << trf("This node also tries to reach the new machine at {}. For another address, invite "
+                       "again with --address HOST:PORT.",
+                       printable(fmt::format("{}", fmt::join(dials, ", "))))
+                << '\n';
+  }
   if (const auto bytes = folder_backup_bytes(line); bytes > 0) {
     console.err << trf("Tell its owner that the backup of your library folders takes up to {} there.",
                        format_bytes(static_cast<double>(bytes)))
@@ -271,6 +319,8 @@ ExitCode run_recover(const CommandLine& line, Console& console, const Recover& r
   if (!id) return failed(console, id.error(), line.client.json);
   if (line.client.json) {
     print_json(console, {{"id", *id}});
+  } else if (is_service_folder(line.data_folder())) {
+    console.out << trf("The node {} is an issuer. Start it: sudo systemctl start kadenza", *id) << '\n';
   } else {
     console.out << trf("The node {} is an issuer. Start it: kadenza serve --data {}", *id,
                        line.data_folder().string())

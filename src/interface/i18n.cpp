@@ -3,11 +3,15 @@
 
 #include <clocale>
 #include <cstdlib>
+#include <mutex>
+#include <set>
 #include <string_view>
 #include <system_error>
 #include <vector>
 
 #include <libintl.h>
+
+#include "interface/sudo_advice.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -24,6 +28,15 @@ std::string_view wanted_locale() {
 
 bool is_plain(std::string_view locale) {
   return locale == "C" || locale == "POSIX";
+}
+
+/// The result lives as long as the process, like a translation.
+const char* as_displayed(const char* text) {
+  if (!needs_sudo() || !std::string_view(text).contains("kadenza ")) return text;
+  static std::mutex mutex;
+  static std::set<std::string> texts;
+  const std::lock_guard lock(mutex);
+  return texts.insert(with_sudo(text)).first->c_str();
 }
 
 }  // namespace
@@ -50,17 +63,17 @@ void set_up_language() {
 }
 
 const char* tr(const char* message) {
-  return ::dgettext(kDomain, message);
+  return as_displayed(::dgettext(kDomain, message));
 }
 
 const char* trn(const char* one, const char* many, unsigned long count) {
-  return ::dngettext(kDomain, one, many, count);
+  return as_displayed(::dngettext(kDomain, one, many, count));
 }
 
 std::string translated(const core::Message& message) {
   const std::string id(message.id());
   const char* pattern = id.empty() ? id.c_str() : tr(id.c_str());
-  if (pattern == id.c_str()) return message;
+  if (pattern == id.c_str()) return needs_sudo() ? with_sudo(message) : std::string(message);
   std::vector<core::Message> arguments;
   for (const core::Message& argument : message.arguments()) arguments.emplace_back(translated(argument));
   return core::fill_in(pattern, arguments).value_or(message);

@@ -27,6 +27,13 @@ bool confirm_join(const JoiningLibrary& library) {
   return !can_ask || confirms(console, tr("Join the cluster? [y/N] "));
 }
 
+void print_waiting_for_issuer(std::string_view address, std::uint16_t port) {
+  standard_console().err
+      << trf("Waiting for the inviting node to connect to {}, which must lead to port {} of this machine.",
+             printable(address), port)
+      << '\n';
+}
+
 void print_renamed_user(std::string_view name, std::string_view login) {
   standard_console().err
       << trf("The name {} is taken in the cluster, so this node's user is now {}. Both names "

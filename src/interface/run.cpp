@@ -14,9 +14,12 @@
 #include "interface/completion.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_command.hpp"
+#include "interface/stopped_node.hpp"
+#include "interface/sudo_advice.hpp"
 #include "interface/suggestion.hpp"
 #include "interface/usage_error.hpp"
 #include "middleware/token_store.hpp"
+#include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -96,6 +99,7 @@ int run(std::vector<std::string> arguments, Console& console, const Commands& co
   } catch (const CLI::ParseError& error) {
     return static_cast<int>(not_understood(console, line.app, error, json));
   }
+  set_needs_sudo(is_service_folder(line.data_folder()) || middleware::administers_service());
   if (const auto* action = line.action()) {
     std::signal(SIGPIPE, SIG_IGN);
     return static_cast<int>((*action)(console));

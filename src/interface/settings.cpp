@@ -110,7 +110,11 @@ core::Result<void> Settings::apply(const std::optional<std::filesystem::path>& f
     }
   }
   for (const Entry& entry : entries_) {
-    if (!entry.command->parsed() || entry.option->count() > 0) continue;
+    // A command and its subcommand may both have the option.
+    const auto is_given = [&entry](const Entry& one) {
+      return one.key == entry.key && one.option->count() > 0;
+    };
+    if (!entry.command->parsed() || std::ranges::any_of(entries_, is_given)) continue;
     const std::string variable = environment_name(entry.key);
     const char* environment = std::getenv(variable.c_str());
     const auto in_file = values.find(entry.key);

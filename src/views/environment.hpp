@@ -57,7 +57,9 @@ struct Environment {
   core::Listeners* listeners;                       ///< likewise
   core::Transcoder* transcoder;                     ///< likewise
   /// As in HttpDependencies.
-  std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
+  std::function<core::Task<core::Result<std::string>>(
+      std::string name, std::optional<std::string> friend_name, std::chrono::seconds)>
+      invite_node;
   rules::ingest::MediaReader* ingest;                        ///< likewise
   std::function<core::Result<void>()> write_check;           ///< likewise
   std::function<std::vector<std::string>()> announced_urls;  ///< likewise

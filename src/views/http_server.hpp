@@ -64,7 +64,9 @@ struct HttpDependencies {
   core::Listeners* listeners = nullptr;    ///< null = no personal data
   core::Transcoder* transcoder = nullptr;  ///< null = no transcoding
   /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
-  std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
+  std::function<core::Task<core::Result<std::string>>(
+      std::string name, std::optional<std::string> friend_name, std::chrono::seconds)>
+      invite_node;
   rules::ingest::MediaReader* ingest = nullptr;        ///< null = no folder rules
   std::function<core::Result<void>()> check_writable;  ///< why changes are refused; may be null
   /// Where listeners are told to reach this node; may be null.

@@ -191,7 +191,7 @@ def test_servers_tell_programs_where_they_are_and_the_first_password(new_node):
             assert twin.returncode == FAILED and json.loads(twin.stdout)["error"]["detail"]
     with announced(node.command(), node.environment()) as second:
         assert second == {"urls": [node.url], "listens": [node.url], "rpc": f"127.0.0.1:{node.rpc_port}", "new_cluster": False}
-        assert first == second | {"new_cluster": True}
+        assert first == second | {"new_cluster": True, "admin_user": "admin"}
 
 
 @pytest.mark.parametrize("server", ["node", "proxy"])
@@ -216,7 +216,7 @@ def test_a_server_that_is_stopped_while_it_announces_itself_ends_in_good_order(n
 
 
 # What is typed before Tab, and all that is offered then. The current folder holds a file, song.mp3.
-OFFERS = {"kadenza up": ["upload"],
+OFFERS = {"kadenza up": ["uplink", "upload"],
           "kadenza cluster ": ["ca", "detach", "domain", "export", "invite", "issuer", "members", "recover",
                                "remove", "replication"],
           "kadenza cluster issuer ": ["add"],

@@ -4,15 +4,39 @@
 #include <utility>
 
 #include "distributed/cluster/document_book.hpp"
+#include "distributed/cluster/operators.hpp"
 #include "services/accounts/accounts_file.hpp"
 
 namespace kadenza::distributed::cluster {
 
 using core::Result;
 
+namespace {
+
+/// Returns its generated password.
+Result<std::string> create_operator(ClusterDocument& document, const std::string& key,
+                                    const services::accounts::PasswordCost& cost) {
+  constexpr std::size_t kPasswordBytes = 10;
+  std::string password = services::accounts::random_secret(kPasswordBytes);
+  KADENZA_TRY(const std::string hash, services::accounts::hash_password(password, cost));
+  const ClusterDocument::Write add = [&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) {
+    delta.users.put(key, hash, stamp);
+    delta.roles.put(key, encode_role(core::Role::kAdmin), stamp);
+    return Result<void>();
+  };
+  KADENZA_TRY_VOID(document.write(add));
+  return password;
+}
+
+}  // namespace
+
 Result<std::unique_ptr<ClusterAccounts>> ClusterAccounts::open(Config config) {
   auto book = std::make_shared<DocumentBook>(*config.document, *config.exchange, config.keys);
   std::unique_ptr<ClusterAccounts> accounts(new ClusterAccounts(book, std::move(config.accounts)));
+  if (const auto key = operator_to_create(config.document->view()->state, config.document->self())) {
+    KADENZA_TRY(accounts->generated_password_,
+                create_operator(*config.document, *key, accounts->config().cost));
+  }
   if (!config.created_in || !book->users().empty()) return accounts;
   KADENZA_TRY(const auto alone, services::accounts::load_accounts(*config.created_in / "accounts"));
   if (alone) {

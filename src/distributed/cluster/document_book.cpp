@@ -12,8 +12,8 @@
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
-#include "distributed/cluster/joined_accounts.hpp"
 #include "distributed/cluster/login_names.hpp"
+#include "distributed/cluster/operators.hpp"
 #include "services/accounts/names.hpp"
 #include "services/accounts/signed_token.hpp"
 
@@ -497,9 +497,12 @@ core::Task<bool> DocumentBook::replicate() {
 
 std::optional<StoredUser> DocumentBook::host_admin() const {
   const auto view = document_.view();
-  const std::string* own = view->state.settings.find(host_admin_key(document_.self()));
-  const auto brought = own != nullptr ? user(*own) : std::nullopt;
-  return brought ? brought : AccountBook::host_admin();
+  const std::string* own = operator_of(view->state, document_.self());
+  if (own == nullptr) return AccountBook::host_admin();
+  if (auto found = user(*own)) return found;
+  // The account was removed. Falling back on `admin` would show this host another person's data.
+  return StoredUser{std::string(core::account_name_of(*own)), "", core::Role::kAdmin, true,
+                    std::string(core::account_id_of(*own))};
 }
 
 std::uint64_t DocumentBook::credential_epoch() const {

@@ -11,6 +11,7 @@
 #include "cluster.pb.h"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
+#include "distributed/cluster/operators.hpp"
 #include "distributed/kademlia/distance.hpp"
 
 namespace kadenza::distributed::cluster {
@@ -127,6 +128,8 @@ ClusterDocument::Write put_joined_accounts(const ClusterState& portable,
     });
     AccountCopier{portable, delta, stamp, new_key, seal, !has_secrets}.copy();
     delta.settings.put(host_admin_key(node), new_key(admin), stamp);
+    // A friend who brings an account needs no second one.
+    if (operator_to_create(now, node)) delta.settings.put(operator_key(node), new_key(admin), stamp);
     return {};
   };
 }

@@ -6,6 +6,6 @@ kadenza_proto(kadenza_proto_connectivity connectivity.proto)
 
 kadenza_library(kadenza_distributed_connectivity
   SOURCES address_book.cpp address_record.cpp addresses.cpp connectivity.cpp dial_back.cpp dialer.cpp gateway.cpp
-    kademlia_tunnel.cpp port_mapper.cpp presence.cpp relay.cpp relay_client.cpp rendezvous.cpp
+    kademlia_tunnel.cpp port_mapper.cpp presence.cpp relay.cpp relay_client.cpp rendezvous.cpp successor_search.cpp
   LINK kadenza_distributed_cluster kadenza_distributed_rpc kadenza_proto_connectivity kadenza_core
     PkgConfig::MINIUPNPC ${NATPMP_LIBRARY} fmt::fmt)

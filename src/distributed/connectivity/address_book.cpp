@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "distributed/connectivity/addresses.hpp"
 #include "distributed/kademlia/distance.hpp"
 
 namespace kadenza::distributed::connectivity {
@@ -18,7 +19,18 @@ Tier tier_of(const AddressRecord& record) {
   return record.internet ? Tier::kPublic : Tier::kPrivate;
 }
 
+std::optional<AddressRecord> record_from_join(const cluster::View& view, const core::NodeId& member) {
+  const std::string* address = view.state.settings.find(join_address_key(member));
+  const auto endpoint = address != nullptr ? kademlia::Endpoint::parse(*address) : std::nullopt;
+  if (!endpoint) return std::nullopt;
+  return AddressRecord{.addresses = {*address}, .internet = is_public(*endpoint), .observed = endpoint};
+}
+
 }  // namespace
+
+std::string join_address_key(const core::NodeId& member) {
+  return "join-address/" + member.text();
+}
 
 std::unique_lock<std::mutex> AddressBook::current() const {
   std::unique_lock lock(mutex_);
@@ -35,6 +47,7 @@ std::unique_lock<std::mutex> AddressBook::current() const {
       if (record && (!entry.record || record->sequence >= entry.record->sequence))
         entry.record = std::move(record);
     }
+    if (!entry.record) entry.record = record_from_join(*view_, member.id);
     if (entry.record && member.id != self()) ranked_.push_back(member.id);
   }
   const auto tier = [this](const core::NodeId& id) { return tier_of(*entries_.at(id).record); };

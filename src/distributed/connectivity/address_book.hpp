@@ -14,6 +14,10 @@
 
 namespace kadenza::distributed::connectivity {
 
+/// In the document's settings: where the issuer of a reverse join reached this member. It stands in for the
+/// member's first record, which could not reach an issuer behind NAT.
+std::string join_address_key(const core::NodeId& member);
+
 /// The members' address records, read from the cluster document. A record that is not signed by its member,
 /// or is older than one seen before, is ignored. Thread-safe; `document` outlives it.
 class AddressBook {

@@ -2,6 +2,7 @@
 #include "distributed/connectivity/connectivity.hpp"
 
 #include <algorithm>
+#include <map>
 #include <mutex>
 #include <utility>
 
@@ -14,7 +15,9 @@
 #include "distributed/connectivity/dialer.hpp"
 #include "distributed/connectivity/kademlia_tunnel.hpp"
 #include "distributed/connectivity/presence.hpp"
+#include "distributed/connectivity/successor_search.hpp"
 #include "distributed/identity/join_token.hpp"
+#include "distributed/rpc/reverse_join.hpp"
 
 namespace kadenza::distributed::connectivity {
 namespace {
@@ -68,6 +71,14 @@ struct Connectivity::State {
         port_mapper(gateways_for(parts)),
         presence({parts, tasks, book, resolver, dial_back, relay_client, port_mapper}) {}
 
+  std::vector<rpc::Route> routes(const kademlia::Contact& to) {
+    if (const std::lock_guard lock(offered_mutex); auto offer = offered.extract(to.id))
+      return {std::move(offer.mapped())};
+    return dialer.routes(to);
+  }
+
+  std::mutex offered_mutex;  ///< guards the one below
+  std::map<core::NodeId, rpc::Route> offered;
   std::mutex domain_mutex;  ///< guards the name
   std::string domain_name;
 
@@ -88,7 +99,7 @@ struct Connectivity::State {
 
 Connectivity::Connectivity(Parts parts) : state_(std::make_unique<State>(std::move(parts))) {
   state_->parts.peers.set_routes(
-      [this](const kademlia::Contact& to) { return state_->dialer.routes(to); },
+      [this](const kademlia::Contact& to) { return state_->routes(to); },
       [this](const core::NodeId& to) { return state_->dialer.routes_version(to); });
 }
 
@@ -104,7 +115,7 @@ void Connectivity::on_preamble(const rpc::Preamble& preamble, rpc::Socket socket
   boost::asio::post(state_->tasks.strand(), [this, preamble, socket = std::move(socket)]() mutable {
     if (preamble.kind == rpc::Preamble::Kind::kJoin) {
       state_->relay.admit_joiner(preamble.value, std::move(socket));
-    } else {
+    } else if (preamble.kind == rpc::Preamble::Kind::kTicket) {
       state_->rendezvous.arrive(preamble.value, std::move(socket));
     }
   });
@@ -114,6 +125,10 @@ void Connectivity::start() {
   boost::asio::post(state_->tasks.strand(), [this] {
     state_->tasks.spawn([this] { return state_->parts.kademlia.set_tunnel(&state_->tunnel); });
     state_->presence.start();
+    const auto search = [this] {
+      return search_successors(state_->parts, state_->book, state_->resolver, [this] { return cut_off(); });
+    };
+    state_->tasks.spawn_restarting(search, state_->parts.clock, state_->parts.timers);
   });
 }
 
@@ -132,6 +147,11 @@ std::optional<kademlia::Contact> Connectivity::contact(const core::NodeId& membe
   const auto record = state_->book.find(member);
   if (!record) return std::nullopt;
   return kademlia::Contact{.id = member, .endpoint = record->verified.value_or(kademlia::Endpoint{})};
+}
+
+void Connectivity::use_connection(const core::NodeId& member, rpc::Socket socket) {
+  const std::lock_guard lock(state_->offered_mutex);
+  state_->offered[member] = rpc::route_over(std::move(socket));
 }
 
 std::vector<std::string> Connectivity::token_addresses() const {

@@ -44,6 +44,8 @@ class Connectivity {
     std::function<std::vector<std::string>()> addresses;
     /// Writes the signed record into the cluster document and spreads it.
     std::function<core::Task<void>(std::string)> publish;
+    /// Exchanges the cluster document with a member that this node's copy does not list yet.
+    std::function<core::Task<core::Result<void>>(kademlia::Contact)> compare_with;
     bool port_mapping = false;
     std::uint64_t relay_rate = 0;  ///< bytes per second; more than 0
   };
@@ -63,6 +65,8 @@ class Connectivity {
 
   /// A contact that is good enough to call a member that has published its addresses.
   std::optional<kademlia::Contact> contact(const core::NodeId& member) const;
+  /// Makes the next call to `member` use this connection, which the member has opened.
+  void use_connection(const core::NodeId& member, rpc::Socket socket);
   /// For a join token: this node's addresses, then its relays.
   std::vector<std::string> token_addresses() const;
   /// What this node knows of its own addresses now.

@@ -14,6 +14,7 @@
 #include "core/base32.hpp"
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
+#include "distributed/enrolment/admission.hpp"
 #include "distributed/enrolment/invitation_text.hpp"
 
 namespace kadenza::distributed::enrolment {
@@ -42,25 +43,93 @@ json::object in_json(const Member& member) {
   return {{"id", member.id.text()}, {"name", member.name}};
 }
 
-Task<Result<json::value>> invite(Enrolment& enrolment, json::object params) {
+struct Inviter {
+  Enrolment& enrolment;
+  const Admission& admission;
+  const Membership& membership;
+  core::NodeId self;
+  ClusterReports reports;
+};
+
+Task<Result<Member>> member_to_replace(const Inviter& inviter, const json::object& params) {
+  KADENZA_CO_TRY(const std::string text, text_param(params, "replace"));
+  auto named = named_member(inviter.membership.members(), text);
+  if (!named && named.error().code == Errc::kNotFound) {
+    named.error().detail = core::message("replaced_node_unknown",
+                                         "{} If it has been removed, invite the new machine with --friend "
+                                         "ACCOUNT --name NODE, and run “kadenza folder restore PATH” there.",
+                                         named.error().detail);
+  }
+  KADENZA_CO_TRY(Member old, std::move(named));
+  if (old.id == inviter.self) {
+    co_return fail(
+        Errc::kInvalidArgument,
+        core::message("cannot_replace_self",
+                      "A node cannot invite its own successor. Run the command on another issuer."));
+  }
+  if (core::json_flag(params, "confirmed")) co_return old;
+  const auto safe = co_await inviter.reports.check_removal(old);
+  if (safe) co_return old;
+  co_return fail(safe.error().code,
+                 core::message("replacement_unconfirmed",
+                               "No invitation was made, because using it removes the old node. {}",
+                               safe.error().detail));
+}
+
+Result<std::string> address_param(const json::object& params) {
+  constexpr auto kBytesMax = identity::JoinToken::kAddressBytesMax;
+  KADENZA_TRY(std::string address, text_param(params, "address"));
+  if (address.size() <= kBytesMax && address.contains(':') &&
+      !connectivity::AddressRecord::publishable({address}).empty())
+    return address;
+  return fail(Errc::kInvalidArgument,
+              core::message("join_address_invalid",
+                            "The address must be HOST:PORT, in at most {} ASCII characters.", kBytesMax));
+}
+
+Task<Result<json::value>> invite(Inviter inviter, json::object params) {
   KADENZA_CO_TRY(std::string name, text_param(params, "name"));
   const auto* seconds = params.if_contains("expires_seconds");
   if (seconds == nullptr || !seconds->is_int64()) {
     co_return fail(Errc::kInvalidArgument, "the number “expires_seconds” is missing");
   }
-  auto token = co_await enrolment.invite(std::move(name), std::chrono::seconds(seconds->get_int64()));
+  KADENZA_CO_TRY_VOID(co_await inviter.enrolment.check_issuer());
+  identity::InvitationTerms terms;
+  if (params.contains("replace")) {
+    KADENZA_CO_TRY(const Member old, co_await member_to_replace(inviter, params));
+    name = old.name;
+    terms = inviter.admission.successor_terms(old.id);
+  } else if (params.contains("friend")) {
+    KADENZA_CO_TRY(const std::string user, text_param(params, "friend"));
+    KADENZA_CO_TRY(terms, inviter.admission.friend_terms(user));
+  } else {
+    terms = inviter.admission.plain_terms();
+  }
+  if (params.contains("address")) {
+    KADENZA_CO_TRY(const std::string given, address_param(params));
+    terms.dial.assign(1, given);
+  }
+  auto token = co_await inviter.enrolment.invite(name, std::chrono::seconds(seconds->get_int64()), terms);
   if (!token) co_return std::unexpected(std::move(token).error());
   json::array addresses;
   for (const std::string& address : token->addresses) addresses.emplace_back(address);
   json::array warnings;
   if (const auto warning = reach_warning(*token))
     warnings.push_back(core::with_message({{"code", "lan_only"}}, *warning));
-  co_return json::value{{"token", token->text()},
-                        {"command", join_command(*token)},
-                        {"expires", written(token->expires)},
-                        {"expires_ms", token->expires.time_since_epoch().count()},
-                        {"addresses", std::move(addresses)},
-                        {"warnings", std::move(warnings)}};
+  json::object answer{{"token", token->text()},
+                      {"command", join_command(*token)},
+                      {"expires", written(token->expires)},
+                      {"expires_ms", token->expires.time_since_epoch().count()},
+                      {"addresses", std::move(addresses)},
+                      {"warnings", std::move(warnings)}};
+  if (!terms.dial.empty()) answer["dials"] = json::array(terms.dial.begin(), terms.dial.end());
+  if (terms.replaces) {
+    answer["replaces"] = name;
+  } else if (!terms.account.empty()) {
+    answer["friend"] = params.at("friend");
+    answer["new_account"] = terms.creates_account;
+  }
+  co_return answer;
 }
 
 json::value list(const Membership& membership, const core::NodeId& self, json::object status) {
@@ -135,9 +204,10 @@ Task<Result<json::value>> export_cluster(Enrolment& enrolment, json::object para
 
 }  // namespace
 
-void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment, const Membership& membership,
-                          core::NodeId self, const ClusterReports& reports) {
-  control.add("invite", [&](json::object params) { return invite(enrolment, std::move(params)); });
+void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment, const Admission& admission,
+                          const Membership& membership, core::NodeId self, const ClusterReports& reports) {
+  const Inviter inviter{enrolment, admission, membership, self, reports};
+  control.add("invite", [inviter](json::object params) { return invite(inviter, std::move(params)); });
   control.add("members", [&membership, self, reports](json::object) -> Task<Result<json::value>> {
     co_return list(membership, self, reports.status());
   });

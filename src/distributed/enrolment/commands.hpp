@@ -25,9 +25,9 @@ struct ClusterReports {
 };
 
 /// Adds what `kadenza cluster` asks for: invite, members, issuer.add, remove, export.
-/// docs/reference/control-socket.md. `enrolment` and `membership` outlive the server.
-void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment, const Membership& membership,
-                          core::NodeId self, const ClusterReports& reports);
+/// docs/reference/control-socket.md. `enrolment`, `admission` and `membership` outlive the server.
+void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment, const Admission& admission,
+                          const Membership& membership, core::NodeId self, const ClusterReports& reports);
 
 /// Calls "Service.Method" of a node with a message in protobuf's JSON form, as rpc::call_json() does.
 using CallJson = std::function<core::Task<core::Result<std::string>>(kademlia::Contact to, std::string method,

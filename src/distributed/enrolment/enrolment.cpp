@@ -13,6 +13,7 @@
 #include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
+#include "distributed/enrolment/admission.hpp"
 #include "distributed/enrolment/first_start.hpp"
 #include "distributed/enrolment/methods.hpp"
 #include "distributed/identity/sealed_backup.hpp"
@@ -31,6 +32,19 @@ using identity::Certificate;
 using identity::NodeIdentity;
 
 constexpr std::chrono::seconds kCallPatience{10};
+/// A round of the JoinDialer must end while a joiner waits.
+constexpr std::size_t kDialledAddressesMax = 6;
+
+void add_terms(identity::JoinToken& token, const identity::InvitationTerms& terms) {
+  using identity::JoinToken;
+  if (!terms.account.empty())
+    token.kind = terms.replaces ? JoinToken::Kind::kSuccessor : JoinToken::Kind::kFriend;
+  if (terms.dial.empty()) return;
+  if (token.addresses.size() == JoinToken::kAddressesMax) token.addresses.pop_back();
+  // The joiner only displays it.
+  token.addresses.push_back(
+      (std::string(JoinToken::kReversePrefix) + terms.dial.front()).substr(0, JoinToken::kAddressBytesMax));
+}
 
 std::string_view as_text(const core::Digest& digest) {
   return {reinterpret_cast<const char*>(digest.bytes.data()), digest.bytes.size()};
@@ -142,10 +156,12 @@ Task<Result<void>> Enrolment::register_self() {
   co_return Result<void>();
 }
 
-Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chrono::seconds lifetime) {
+Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chrono::seconds lifetime,
+                                                    identity::InvitationTerms terms) {
   auto issuer = co_await issuer_standing();
   if (!issuer) co_return std::unexpected(std::move(issuer).error());
-  if (!name.empty()) {
+  terms.dial.resize(std::min(terms.dial.size(), kDialledAddressesMax));
+  if (!name.empty() && !terms.replaces) {
     const auto members = options_.membership->members();
     KADENZA_CO_TRY(const std::string free, free_name(members, core::NodeId{}, name));
     if (free != name)
@@ -158,22 +174,48 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
   auto learnt = co_await learn(std::move(own));
   if (!learnt) co_return std::unexpected(std::move(learnt).error());
   KADENZA_CO_TRY_VOID(certify_for_joiners(*issuer->authority));
-  auto note = [this, name = std::move(name), lifetime, now]() mutable -> Result<identity::JoinToken::Secret> {
-    KADENZA_TRY(const auto made, invitations_.invite(std::move(name), lifetime, now));
+  auto note = [this, name = std::move(name), lifetime, now,
+               terms]() mutable -> Result<identity::JoinToken::Secret> {
+    KADENZA_TRY(const auto made, invitations_.invite(std::move(name), lifetime, now, terms));
     if (options_.ledger != nullptr) KADENZA_TRY_VOID(options_.ledger->open(core::sha256(made)));
     return made;
   };
   auto secret = co_await core::run_on(owner_, std::move(note));
   if (!secret) co_return std::unexpected(std::move(secret).error());
-  co_return identity::JoinToken{issuer->authority->certificate().fingerprint(), options_.addresses(), *secret,
-                                std::chrono::floor<std::chrono::seconds>(now + lifetime)};
+  identity::JoinToken token{issuer->authority->certificate().fingerprint(), options_.addresses(), *secret,
+                            std::chrono::floor<std::chrono::seconds>(now + lifetime)};
+  add_terms(token, terms);
+  co_return token;
+}
+
+Task<std::vector<std::string>> Enrolment::addresses_to_dial() {
+  auto collect = [this, now = options_.clock->wall_now()] {
+    std::vector<std::string> addresses;
+    for (const auto& one : invitations_.all()) {
+      if (one.terms.dial.empty()) continue;
+      const bool joined = one.taken_by && find(options_.membership->members(), *one.taken_by) != nullptr;
+      if (joined ? !options_.admission->is_awaited(*one.taken_by) : now >= one.expires) continue;
+      for (const std::string& address : one.terms.dial) std::erase(addresses, address);
+      addresses.insert(addresses.begin(), one.terms.dial.begin(), one.terms.dial.end());
+    }
+    addresses.resize(std::min(addresses.size(), kDialledAddressesMax));
+    return addresses;
+  };
+  co_return co_await core::run_on(owner_, std::move(collect));
 }
 
 Task<Result<std::string>> Enrolment::redeem(identity::JoinToken::Secret secret, core::NodeId node,
                                             core::WallTime now) {
   const core::Digest hash = core::sha256(secret);
-  auto look = [&] { return options_.ledger != nullptr && invitations_.has(secret); };
-  const bool in_ledger = co_await core::run_on(owner_, std::move(look));
+  auto look = [&] { return invitations_.find(secret); };
+  const auto invitation = co_await core::run_on(owner_, std::move(look));
+  const bool in_ledger = options_.ledger != nullptr && invitation;
+  const identity::InvitationTerms terms = invitation ? invitation->terms : identity::InvitationTerms();
+  // First, so that a refusal does not use up the token.
+  if (terms.replaces && now < invitation->expires && invitation->taken_by.value_or(node) == node) {
+    KADENZA_CO_TRY_VOID(
+        co_await options_.admission->check_replaceable(*terms.replaces, invitation->name, node));
+  }
   if (in_ledger) co_await options_.ledger->refresh(hash);
   auto take = [&]() -> Result<std::string> {
     auto name = invitations_.redeem(secret, node, now);
@@ -187,7 +229,14 @@ Task<Result<std::string>> Enrolment::redeem(identity::JoinToken::Secret secret, 
     KADENZA_TRY_VOID(options_.ledger->close(hash, node.text()));
     return name;
   };
-  co_return co_await core::run_on(owner_, std::move(take));
+  auto given = co_await core::run_on(owner_, std::move(take));
+  if (!given || options_.admission == nullptr) co_return given;
+  // The successor is listed after this, so a repeated request finishes an interrupted key rotation.
+  if (terms.replaces && find(options_.membership->members(), node) == nullptr) {
+    KADENZA_CO_TRY_VOID(co_await remove(*terms.replaces));
+  }
+  KADENZA_CO_TRY_VOID(co_await options_.admission->admit(node, terms));
+  co_return given;
 }
 
 Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
@@ -385,6 +434,9 @@ Task<Result<std::vector<core::NodeId>>> Enrolment::remove(core::NodeId member) {
         Errc::kInvalidArgument,
         core::message("cannot_remove_self",
                       "A node cannot remove itself. Run the command on another issuer, or stop this node."));
+  }
+  if (options_.admission != nullptr) {
+    KADENZA_CO_TRY_VOID(co_await options_.admission->remember_addresses(member));
   }
   auto removed = co_await options_.membership->remove(member);
   if (!removed) co_return std::unexpected(std::move(removed).error());

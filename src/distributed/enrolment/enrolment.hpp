@@ -32,6 +32,8 @@ class RenewRequest;
 
 namespace kadenza::distributed::enrolment {
 
+class Admission;
+
 /// A node's own files of identity in its data folder; all with mode 0600.
 struct IdentityFiles {
   explicit IdentityFiles(const std::filesystem::path& folder);
@@ -73,6 +75,7 @@ class Enrolment {
     /// Given an issuer's certificate from its own authority, which it shows to joining nodes. Any thread.
     std::function<void(identity::Certificate)> show_to_joiners;
     services::accounts::InvitationLedger* ledger = nullptr;  ///< may be null
+    Admission* admission = nullptr;                          ///< null: only invitations without terms
   };
 
   /// Reads the invitations. Blocking; as Invitations::open().
@@ -91,12 +94,16 @@ class Enrolment {
   core::Task<core::Result<void>> check_issuer();
 
   /// For people. As check_issuer().
-  core::Task<core::Result<identity::JoinToken>> invite(std::string name, std::chrono::seconds lifetime);
+  core::Task<core::Result<identity::JoinToken>> invite(std::string name, std::chrono::seconds lifetime,
+                                                       identity::InvitationTerms terms = {});
   core::Task<core::Result<void>> make_issuer(core::NodeId member);
   /// Returns the members that could not be told of the new keys at once.
   core::Task<core::Result<std::vector<core::NodeId>>> remove(core::NodeId member);
   /// What recover() needs, sealed with the passphrase.
   core::Task<core::Result<std::string>> export_cluster(std::string passphrase);
+
+  /// Where joiners are expected to listen: the addresses of the newest invitations that still need them.
+  core::Task<std::vector<std::string>> addresses_to_dial();
 
   /// Learns the authorities of new issuers, and gets a new certificate when the present one is due or has
   /// expired, or its issuer was removed. To be called when the document has changed and from time to time.
@@ -122,7 +129,8 @@ class Enrolment {
   core::Task<core::Result<void>> learn(std::vector<identity::Certificate> known);
   core::Task<core::Result<void>> take_certificate(identity::Certificate certificate,
                                                   std::vector<identity::Certificate> known);
-  /// As Invitations::redeem(), and kConflict for a token that the ledger has closed.
+  /// As Invitations::redeem(), and kConflict for a token that the ledger has closed. Then carries out its
+  /// terms.
   core::Task<core::Result<std::string>> redeem(identity::JoinToken::Secret secret, core::NodeId node,
                                                core::WallTime now);
   core::Task<core::Result<v1::JoinReply>> join(v1::JoinRequest request);

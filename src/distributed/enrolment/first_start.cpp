@@ -104,11 +104,16 @@ Task<Result<IssuerReply>> call_issuer(const identity::JoinToken& token, const st
   std::optional<core::Error> refusal;
   for (std::size_t i = 0; i < attempts.size(); ++i) {
     const std::string address = attempts[i];
-    const bool brief = token.addresses.size() > 1 && i < token.addresses.size();
+    const bool reverse = address.starts_with(identity::JoinToken::kReversePrefix);
+    if (reverse && clock.wall_now() >= token.expires) {
+      silent += fmt::format("{}{} (the token has expired)", silent.empty() ? "" : ", ", address);
+      continue;
+    }
+    const bool brief = !reverse && token.addresses.size() > 1 && i < token.addresses.size();
     const core::Deadline deadline = clock.now() + (brief ? kFirstAttemptTimeout : kJoinPatience);
     auto answer = co_await call(address, token.authority, request, deadline);
     if (answer) co_return IssuerReply{address, std::move(*answer)};
-    if (answer.error().code == Errc::kForbidden) {
+    if (answer.error().code == Errc::kForbidden && !reverse) {
       if (!refusal) refusal = answer.error();
     } else if (!worth_another_address(answer.error().code)) {
       co_return std::unexpected(std::move(answer).error());
@@ -123,9 +128,10 @@ Task<Result<IssuerReply>> call_issuer(const identity::JoinToken& token, const st
       Errc::kUnavailable,
       core::message("join_cluster_unreachable",
                     "No member of the cluster is reachable from here. The node that issued the join token "
-                    "was not found: {}. It must be running, and it or another member must accept TCP "
-                    "connections from this machine on its RPC port. Behind a router, start one with "
-                    "--port-mapping, or forward the port and set --advertise; then invite again.",
+                    "was not found: {}. It must be running, and one side must accept TCP connections on its "
+                    "RPC port. If your router forwards that port to this machine, ask for the same "
+                    "invitation with --address HOST:PORT, your public address. Otherwise start a member with "
+                    "--port-mapping, or forward its port and set --advertise; then invite again.",
                     silent));
 }
 

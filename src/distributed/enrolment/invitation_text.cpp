@@ -42,6 +42,7 @@ std::string join_command(const identity::JoinToken& token) {
 }
 
 std::optional<core::Message> reach_warning(const identity::JoinToken& token) {
+  if (token.addresses.back().starts_with(identity::JoinToken::kReversePrefix)) return std::nullopt;
   Reach widest = Reach::kMachine;
   // The cluster's domain follows the node's own addresses, and says nothing about its RPC port.
   std::string domain;
@@ -66,7 +67,7 @@ std::optional<core::Message> reach_warning(const identity::JoinToken& token) {
       "join_token_lan_only",
       "This token works only in this node's local network or VPN. For a node elsewhere, start "
       "this one with --port-mapping, or forward its RPC port and set --advertise; then invite "
-      "again.");
+      "again. If only the new machine can be reached, invite it with --address HOST:PORT.");
 }
 
 }  // namespace kadenza::distributed::enrolment

@@ -9,6 +9,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
 #include "distributed/identity/secret_file.hpp"
@@ -21,7 +22,7 @@ using core::Errc;
 using core::fail;
 
 constexpr int kInvitationsVersion = 1;
-constexpr std::size_t kInvitationsBytesMax = 1 << 20;
+constexpr std::size_t kInvitationsBytesMax = 8 << 20;
 
 std::string written(core::WallTime time) {
   return fmt::format("{:%Y-%m-%d %H:%M} UTC", std::chrono::floor<std::chrono::seconds>(time));
@@ -52,6 +53,9 @@ core::Result<void> Invitations::parse(std::string_view text) {
         invitation.taken_by = core::NodeId::parse(node->as_string());
         if (!invitation.taken_by) throw std::runtime_error("invalid id");
       }
+      invitation.terms = {core::json_text(entry, "account"), core::json_flag(entry, "creates_account"),
+                          core::NodeId::parse(core::json_text(entry, "replaces")),
+                          core::json_texts(entry, "dial")};
       all_.push_back(std::move(invitation));
     }
   } catch (const std::exception& error) {
@@ -70,6 +74,11 @@ core::Result<void> Invitations::save() const {
                        {"name", invitation.name},
                        {"expires_ms", invitation.expires.time_since_epoch().count()}};
     if (invitation.taken_by) entry["taken_by"] = invitation.taken_by->text();
+    const InvitationTerms& terms = invitation.terms;
+    if (!terms.account.empty()) entry["account"] = terms.account;
+    if (terms.creates_account) entry["creates_account"] = true;
+    if (terms.replaces) entry["replaces"] = terms.replaces->text();
+    if (!terms.dial.empty()) entry["dial"] = json::array(terms.dial.begin(), terms.dial.end());
     entries.push_back(std::move(entry));
   }
   const json::value document{{"version", kInvitationsVersion}, {"invitations", std::move(entries)}};
@@ -81,7 +90,7 @@ void Invitations::forget_old(core::WallTime now) {
 }
 
 core::Result<JoinToken::Secret> Invitations::invite(std::string name, std::chrono::seconds lifetime,
-                                                    core::WallTime now) {
+                                                    core::WallTime now, InvitationTerms terms) {
   if (lifetime < std::chrono::seconds(1) || lifetime > kLifetimeMax) {
     return fail(Errc::kInvalidArgument, core::message("join_token_lifetime_invalid",
                                                       "An invitation can be valid for 1 second to 30 days."));
@@ -96,7 +105,7 @@ core::Result<JoinToken::Secret> Invitations::invite(std::string name, std::chron
                       "Too many invitations are pending. Wait until some have been used or have expired."));
   }
   const JoinToken::Secret secret = JoinToken::new_secret();
-  all_.push_back({core::sha256(secret), std::move(name), now + lifetime, std::nullopt});
+  all_.push_back({core::sha256(secret), std::move(name), now + lifetime, std::nullopt, std::move(terms)});
   if (auto saved = save(); !saved) {
     all_.pop_back();
     return std::unexpected(std::move(saved).error());
@@ -104,8 +113,9 @@ core::Result<JoinToken::Secret> Invitations::invite(std::string name, std::chron
   return secret;
 }
 
-bool Invitations::has(const JoinToken::Secret& secret) const {
-  return std::ranges::count(all_, core::sha256(secret), &Invitation::secret_hash) > 0;
+std::optional<Invitations::Invitation> Invitations::find(const JoinToken::Secret& secret) const {
+  const auto found = std::ranges::find(all_, core::sha256(secret), &Invitation::secret_hash);
+  return found != all_.end() ? std::optional(*found) : std::nullopt;
 }
 
 core::Result<std::string> Invitations::redeem(const JoinToken::Secret& secret, const core::NodeId& node,

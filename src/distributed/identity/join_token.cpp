@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <span>
+#include <utility>
 
 #include <sodium.h>
 
@@ -18,6 +19,7 @@ namespace {
 using core::Errc;
 using core::fail;
 
+/// The version of a plain token. Each further kind has the next one.
 constexpr std::uint8_t kTokenVersion = 1;
 constexpr std::size_t kChecksumBytes = 4;
 constexpr std::size_t kTextMax = 4096;
@@ -80,7 +82,7 @@ JoinToken::Secret JoinToken::new_secret() {
 
 std::string JoinToken::text() const {
   KADENZA_CHECK(!addresses.empty() && addresses.size() <= kAddressesMax);
-  Bytes bytes{kTokenVersion};
+  Bytes bytes{static_cast<std::uint8_t>(kTokenVersion + std::to_underlying(kind))};
   put_number(bytes, static_cast<std::uint64_t>(
                         std::chrono::floor<std::chrono::seconds>(expires).time_since_epoch().count()));
   put(bytes, authority.bytes);
@@ -111,14 +113,16 @@ core::Result<JoinToken> JoinToken::parse(std::string_view text) {
   if (!std::equal(checksum.begin(), checksum.begin() + kChecksumBytes, bytes.end() - kChecksumBytes)) {
     return mistyped();
   }
-  if (content[0] != kTokenVersion) {
+  if (content[0] < kTokenVersion || content[0] > kTokenVersion + std::to_underlying(Kind::kSuccessor)) {
     return fail(
         Errc::kInvalidArgument,
         core::message(
             "join_token_version_unsupported",
             "The join token was created by a newer version of Kadenza. Upgrade Kadenza on this node."));
   }
-  return decode(content.subspan(1));
+  KADENZA_TRY(JoinToken token, decode(content.subspan(1)));
+  token.kind = static_cast<Kind>(content[0] - kTokenVersion);
+  return token;
 }
 
 }  // namespace kadenza::distributed::identity

@@ -20,14 +20,19 @@ struct JoinToken {
   static constexpr std::string_view kPrefix = "kadenza-join-";
   /// Before an address that is not the issuer's own but that of its relay.
   static constexpr std::string_view kRelayPrefix = "relay/";
+  /// Before an address that the issuer dials, where the joiner is expected to listen. It comes last.
+  static constexpr std::string_view kReversePrefix = "reverse/";
   static constexpr std::size_t kAddressesMax = 8;
   static constexpr std::size_t kAddressBytesMax = 255;
   using Secret = std::array<std::uint8_t, 16>;
+  /// Older releases take only plain tokens.
+  enum class Kind : std::uint8_t { kPlain, kFriend, kSuccessor };
 
   core::Digest authority;              ///< fingerprint of the issuer's authority
   std::vector<std::string> addresses;  ///< "HOST:PORT" of the issuer, the best first; at least one
   Secret secret{};
   core::WallTime expires;  ///< whole seconds
+  Kind kind = Kind::kPlain;
 
   static Secret new_secret();
 

@@ -33,6 +33,8 @@ class ClientConnection final : public Channel, private http2::ClientSession::Lis
   /// The TLS handshake. kUnavailable: the other side is not who was wanted; refusal() says what was wrong.
   core::Task<core::Result<void>> open(TimePoint deadline);
   const Link& link() const noexcept { return link_; }
+  /// The other side, once open() has succeeded.
+  const core::NodeId& peer() const noexcept { return check_.id; }
   std::optional<Refusal> refusal() const noexcept { return refusal_; }
 
   /// Takes another call.

@@ -31,6 +31,7 @@ struct Joining {
   std::string path;
   std::string request;
   core::Duration patience;
+  core::Duration reply_timeout;
 };
 
 /// It answered, and proved that it is not who was wanted.
@@ -75,14 +76,16 @@ core::Task<core::Result<std::string>> run(Joining joining) {
   const auto opened = co_await std::move(opening);
   if (!opened)
     co_return fail(somebody_else(*connection) ? Errc::kForbidden : Errc::kUnavailable, opened.error().detail);
-  asio::steady_timer waiting(joining.strand, deadline);
+  const auto timeout = std::max<core::Duration>(joining.patience, joining.reply_timeout);
+  asio::steady_timer waiting(joining.strand,
+                             std::max(deadline, std::chrono::steady_clock::now() + joining.reply_timeout));
   const auto reply = std::make_shared<std::optional<core::Result<std::string>>>();
   auto answered = [reply, &waiting](core::Result<std::string> result) {
     *reply = std::move(result);
     waiting.cancel();
   };
   const auto stream =
-      connection->start(joining.path, std::move(joining.request), joining.patience, std::move(answered));
+      connection->start(joining.path, std::move(joining.request), timeout, std::move(answered));
   if (!*reply) co_await waiting.async_wait(core::kAwaitTuple);
   connection->cancel(stream);
   connection->close({Errc::kUnavailable, "the request has finished"});
@@ -91,10 +94,12 @@ core::Task<core::Result<std::string>> run(Joining joining) {
                  core::message("join_request_timeout", "the request to the other node timed out"));
 }
 
+}  // namespace
+
 core::Task<core::Result<std::string>> join_by(Route route, asio::any_io_executor executor,
                                               const core::Clock& clock, core::Digest authority,
                                               std::string_view path, std::string request,
-                                              core::Deadline deadline) {
+                                              core::Deadline deadline, core::Duration reply_timeout) {
   Joining joining;
   joining.strand = asio::make_strand(executor);
   joining.route = std::move(route);
@@ -103,26 +108,28 @@ core::Task<core::Result<std::string>> join_by(Route route, asio::any_io_executor
   joining.path = path;
   joining.request = std::move(request);
   joining.patience = std::min<core::Duration>(deadline - clock.now(), kPatienceMax);
+  joining.reply_timeout = reply_timeout;
   auto strand = joining.strand;
   auto running = [joining = std::move(joining)]() mutable { return run(std::move(joining)); };
   co_return co_await core::await_on(strand, std::move(running));
 }
 
-}  // namespace
-
 core::Task<core::Result<std::string>> join_call(asio::any_io_executor executor, const core::Clock& clock,
                                                 kademlia::Endpoint to, core::Digest authority,
                                                 std::string_view path, std::string request,
-                                                core::Deadline deadline) {
-  return join_by(direct_route(to), std::move(executor), clock, authority, path, std::move(request), deadline);
+                                                core::Deadline deadline, core::Duration reply_timeout) {
+  return join_by(direct_route(to), std::move(executor), clock, authority, path, std::move(request), deadline,
+                 reply_timeout);
 }
 
 core::Task<core::Result<std::string>> relayed_join_call(asio::any_io_executor executor,
                                                         const core::Clock& clock, kademlia::Endpoint relay,
                                                         core::Digest authority, std::string_view path,
-                                                        std::string request, core::Deadline deadline) {
+                                                        std::string request, core::Deadline deadline,
+                                                        core::Duration reply_timeout) {
   Route route{.open = [=](TimePoint by) { return open_relayed(relay, authority, by); }};
-  return join_by(std::move(route), std::move(executor), clock, authority, path, std::move(request), deadline);
+  return join_by(std::move(route), std::move(executor), clock, authority, path, std::move(request), deadline,
+                 reply_timeout);
 }
 
 }  // namespace kadenza::distributed::rpc

@@ -38,7 +38,8 @@ core::Task<std::optional<Preamble>> read_preamble(Socket& socket) {
   if (error || !std::equal(kPreambleMagic.begin(), kPreambleMagic.end(), bytes.begin()))
     co_return std::nullopt;
   Preamble preamble{.kind = static_cast<Preamble::Kind>(bytes[kPreambleMagic.size()])};
-  if (preamble.kind != Preamble::Kind::kTicket && preamble.kind != Preamble::Kind::kJoin)
+  if (preamble.kind != Preamble::Kind::kTicket && preamble.kind != Preamble::Kind::kJoin &&
+      preamble.kind != Preamble::Kind::kIssuer)
     co_return std::nullopt;
   std::copy(bytes.begin() + kPreambleMagic.size() + 1, bytes.end(), preamble.value.begin());
   co_return preamble;

@@ -16,6 +16,7 @@ struct Preamble {
   enum class Kind : std::uint8_t {
     kTicket = 'T',  ///< `value` is a one-time secret that was agreed on over TLS
     kJoin = 'J',    ///< `value` is the beginning of the fingerprint of an issuer's authority
+    kIssuer = 'I',  ///< the same, from an issuer that dials a joiner
   };
   using Value = std::array<std::uint8_t, 16>;
   static constexpr std::uint8_t kFirstByte = 'K';

@@ -57,7 +57,10 @@ bool UploadRetry::should_retry(const core::Error& error, unsigned sent_token_ver
   if (served_ && !waiting_) served_ = now;  // one file may take longer than the whole retry period
   if (!served_ || now - *served_ >= kUploadRetryPeriod || stopped) return false;
   if (!std::exchange(waiting_, true)) {
-    progress_.say(trf("{} Trying again for {} minutes.", describe(error), kUploadRetryPeriod.count()));
+    std::string reason = describe(error);
+    // On a line of its own if it is no sentence: it may end with a command to copy.
+    reason += reason.ends_with('.') ? ' ' : '\n';
+    progress_.say(reason + trf("Trying again for {} minutes.", kUploadRetryPeriod.count()));
   }
   return true;
 }

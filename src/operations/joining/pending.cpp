@@ -13,6 +13,7 @@
 #include "core/replace_file.hpp"
 #include "distributed/cluster/document_book.hpp"
 #include "distributed/cluster/joined_accounts.hpp"
+#include "distributed/cluster/operators.hpp"
 #include "distributed/identity/secret_file.hpp"
 #include "services/accounts/invitation_file.hpp"
 #include "services/accounts/password_accounts.hpp"
@@ -86,8 +87,7 @@ Result<PendingJoin> PendingJoin::plan(const std::filesystem::path& data, const S
   const auto first = std::ranges::find_if(
       users, [&](const auto& user) { return core::account_name_of(user.first) == join.admin; });
   if (first != users.end()) join.admin = first->first;
-  if (const auto* own = before ? before->settings.find(cluster::host_admin_key(key.id())) : nullptr)
-    join.admin = *own;
+  if (const auto* own = before ? cluster::operator_of(*before, key.id()) : nullptr) join.admin = *own;
   return join;
 }
 

@@ -18,12 +18,15 @@
 #include "distributed/control/control_server.hpp"
 #include "distributed/identity/join_token.hpp"
 #include "distributed/rpc/join_call.hpp"
+#include "distributed/rpc/reverse_join.hpp"
 #include "distributed/rpc/udp_socket.hpp"
 #include "enrolment.pb.h"
 #include "net/machine_addresses.hpp"
 #include "operations/joining/detach.hpp"
 #include "operations/joining/pending.hpp"
+#include "operations/joining/reverse_join.hpp"
 #include "operations/joining/saved_cluster.hpp"
+#include "operations/joining/successor.hpp"
 #include "operations/storage/data_folder.hpp"
 
 namespace kadenza::operations {
@@ -34,6 +37,8 @@ namespace enrolment = distributed::enrolment;
 using core::Result;
 
 constexpr std::string_view kJoinPath = "/kadenza.v1.Enrolment/Join";
+/// Before it admits a successor, an issuer probes the old node and rotates the keys.
+constexpr std::chrono::seconds kJoinReplyTimeout{25};
 
 std::string written(const asio::ip::address& host, std::uint16_t port) {
   return host.is_v6() ? fmt::format("[{}]:{}", host.to_string(), port)
@@ -81,14 +86,28 @@ core::Task<Result<std::string>> join_at(const core::Clock& clock, interface::Lis
     }
     const auto to = distributed::rpc::from_asio({endpoint.address(), endpoint.port()});
     const auto executor = co_await asio::this_coro::executor;
-    auto calling =
-        relayed ? distributed::rpc::relayed_join_call(executor, clock, to, authority, kJoinPath, request,
-                                                      deadline)
-                : distributed::rpc::join_call(executor, clock, to, authority, kJoinPath, request, deadline);
+    auto calling = relayed ? distributed::rpc::relayed_join_call(executor, clock, to, authority, kJoinPath,
+                                                                 request, deadline, kJoinReplyTimeout)
+                           : distributed::rpc::join_call(executor, clock, to, authority, kJoinPath, request,
+                                                         deadline, kJoinReplyTimeout);
     answer = co_await std::move(calling);
     if (answer || answer.error().code != core::Errc::kUnavailable) break;
   }
   co_return answer;
+}
+
+/// Takes no deadline, because waiting for the issuer has a limit of its own.
+core::Task<Result<std::string>> join_in_reverse(const core::Clock& clock, interface::NetworkOptions options,
+                                                std::string address, core::Digest authority,
+                                                std::string request) {
+  address.erase(0, distributed::identity::JoinToken::kReversePrefix.size());
+  auto socket = co_await wait_for_issuer(std::move(options), authority, std::move(address));
+  if (!socket) co_return std::unexpected(std::move(socket).error());
+  const auto executor = co_await asio::this_coro::executor;
+  auto calling =
+      distributed::rpc::join_by(distributed::rpc::route_over(std::move(*socket)), executor, clock, authority,
+                                kJoinPath, std::move(request), clock.now() + kJoinReplyTimeout);
+  co_return co_await std::move(calling);
 }
 
 void log_standing(const enrolment::Standing& standing, const interface::NetworkOptions& options,
@@ -127,13 +146,18 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   bool brings_library = false;
   enrolment::JoinCall call = [&](std::string address, core::Digest authority, std::string request,
                                  core::Deadline deadline) -> core::Task<Result<std::string>> {
-    auto answer =
-        co_await join_at(clock, options.listen, std::move(address), authority, std::move(request), deadline);
+    using distributed::identity::JoinToken;
+    auto joining = address.starts_with(JoinToken::kReversePrefix)
+                       ? join_in_reverse(clock, options, address, authority, request)
+                       : join_at(clock, options.listen, address, authority, request, deadline);
+    auto answer = co_await std::move(joining);
     v1::JoinReply reply;
     if (brings_library && answer && reply.ParseFromString(*answer)) {
       KADENZA_CO_TRY(const auto joined, distributed::cluster::ClusterState::decode(reply.document()));
       KADENZA_CO_TRY_VOID(begin_join(data, saved, joined, library.needs_holds, clock.wall_now()));
     }
+    if (answer && JoinToken::parse(*options.join)->kind == JoinToken::Kind::kSuccessor)
+      KADENZA_CO_TRY_VOID(mark_as_successor(data));
     co_return answer;
   };
   enrolment::StartOptions start{

@@ -329,8 +329,8 @@ core::Result<core::Principal> PasswordAccounts::authenticate(std::string_view to
   const core::Digest hash = core::sha256(token);
   if (hash == state_->local_token_hash) {
     const auto first = state_->book->host_admin();
-    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : "",
-                           first ? first->renamed_to : ""};
+    return core::Principal{first ? first->name : std::string(kFirstUser), core::Role::kAdmin,
+                           first ? first->account_id : "", first ? first->renamed_to : ""};
   }
   auto session = state_->book->check(token, hash, state_->config.clock->wall_now());
   if (!session) {

@@ -93,7 +93,8 @@ Outcome post_node_invitation(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto object, co_await read_object(request));
   KADENZA_CO_TRY(const auto name, text_member(object, "name"));
   KADENZA_CO_TRY(const auto hours, count_member(object, "hours", kHoursMax, kHours));
-  auto invite = environment.invite_node(name.value_or(""), std::chrono::hours(hours));
+  KADENZA_CO_TRY(const auto friend_name, text_member(object, "friend"));
+  auto invite = environment.invite_node(name.value_or(""), friend_name, std::chrono::hours(hours));
   KADENZA_CO_TRY(auto json, co_await std::move(invite));
   co_return secret_response(std::move(json), http::status::created);
 }

@@ -1,21 +1,17 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
   The findings of `kadenza doctor`, and inviting a node. -->
 <script lang="ts">
-  import { findings, inviteNode } from '../api/accounts';
-  import { ApiError } from '../api/client';
+  import { findings } from '../api/accounts';
   import { Answer } from '../api/pager.svelte';
-  import { date } from '../format';
   import type { Messages } from '../i18n/en';
   import { t } from '../i18n/index.svelte';
   import { serverText } from '../i18n/server';
-  import { errorText } from '../ui/attempt';
   import { openDialog } from '../ui/dialogs.svelte';
   import Panel from '../ui/Panel.svelte';
   import Records from '../ui/Records.svelte';
   import Copies from './Copies.svelte';
 
   const found = new Answer(findings);
-  let problem = $state('');
 
   function checkName(check: string): string {
     const key = `doctor.${check}` as keyof Messages;
@@ -25,32 +21,14 @@
     found.value = null;
     void found.load();
   }
-  async function invite() {
-    problem = '';
-    try {
-      const { command, expires, warnings = [] } = await inviteNode();
-      const text = [t('nodes.run', { date: date(expires) }), ...warnings.map(serverText)].join(' ');
-      openDialog(import('../ui/CopyDialog.svelte'), {
-        title: t('nodes.invite'),
-        text,
-        label: t('nodes.command'),
-        value: command,
-      });
-    } catch (error) {
-      problem =
-        error instanceof ApiError && error.status === 409
-          ? t('nodes.cannot', { detail: error.detail })
-          : errorText(error);
-    }
-  }
+  const invite = () => openDialog(import('./InviteNodeDialog.svelte'), {});
 </script>
 
 <Panel title={t('nodes.title')} about={t('nodes.about')}>
-  {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
   <button class="button" onclick={invite}>{t('nodes.invite')}</button>
 </Panel>
 <Copies />
-<Panel title={t('doctor.title')}>
+<Panel title={t('doctor.title')} about={t('doctor.sudo')}>
   <Records answer={found} nothing={t('state.empty')} name={(one) => checkName(one.check)} detail={serverText}>
     {#snippet actions({ severity })}<span class={severity}>{t(`doctor.${severity}`)}</span>{/snippet}
   </Records>

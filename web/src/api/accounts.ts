@@ -44,8 +44,8 @@ export const invitations = () => items<Invitation>('/invitations');
 export const invite = (role: Role, label: string) =>
   request<Invitation & { code: string; url: string }>('POST', '/invitations', { role, label });
 export const revokeInvitation = (id: string) => request<void>('DELETE', `/invitations/${id}`);
-export const inviteNode = () =>
-  request<ResponseOf<'/api/v1/network/invitations', 'post'>>('POST', '/network/invitations', {});
+export const inviteNode = (friend?: string) =>
+  request<ResponseOf<'/api/v1/network/invitations', 'post'>>('POST', '/network/invitations', { friend });
 
 export const libraryHealth = () => get<LibraryHealth>('/health');
 export const findings = async () => (await get<Schemas['Findings']>('/doctor')).findings;

@@ -70,7 +70,10 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   await page.getByRole('region', { name: 'Health checks' }).getByText('Disk space').first().waitFor();
   await page.getByRole('region', { name: 'Song copies' }).getByText('only here').first().waitFor();
   await page.getByRole('button', { name: 'Invite a node' }).click();
-  expect(await page.getByRole('textbox', { name: 'Command' }).inputValue()).toContain('--join');
+  await page.getByRole('textbox', { name: 'Your friend’s user name' }).fill('bob');
+  await page.getByRole('button', { name: 'Create invitation' }).click();
+  await page.getByText('Joining creates the account bob').waitFor();
+  expect(await page.getByRole('textbox', { name: 'Without the package' }).inputValue()).toContain('--join');
   await page.keyboard.press('Escape');
   await page.locator('dialog').waitFor({ state: 'detached' });
   await page.goBack();
