@@ -9,6 +9,7 @@ import time
 
 import pytest
 from domains import CLOUDFLARE_NAME, DESEC_NAME, TOKEN, Phone, Services, provider_of
+from fixtures import mp3
 from hosts import HTTP_PORT
 from kadenza import REPOSITORY, wait_until
 from machines import PASSWORD
@@ -171,6 +172,17 @@ def loop_device(tmp_path):
     output_of("losetup", "--detach", device)
 
 
+def test_a_backup_is_seeded_from_a_folder_that_the_service_cannot_see(hosts, installed, next_tune):
+    lan, tune = hosts.lan(), next_tune(title="Seeded")
+    owner, friend = installed(hosts.host(lan)), installed(hosts.host(lan))
+    owner.write("Music/01.mp3", tune)
+    friend.write("Disk/01.mp3", tune)
+    owner.run(f"{SET_UP}; sudo kadenza uplink pause; {ADD_FOLDER}")
+    friend.run(JOIN.replace("TOKEN", re.search(r"kadenza-join-\S+", owner.run(INVITE_NODE))[0]))
+    wait_song(friend, "Seeded")
+    assert "Files taken: 1 " in friend.run("sudo chmod 700 ~/Disk; sudo kadenza folder seed ~/Disk")
+
+
 def test_the_advice_for_a_usb_disk_works(loop_device, installed, next_tune):
     machine, disk = installed(devices=["/dev/fuse", loop_device]), "'/media/ana/My Disk'"
     mount = f"sudo systemd-run --collect -p Type=forking mount.exfat-fuse {loop_device} {disk} -o uid=1000,"
@@ -255,3 +267,92 @@ def test_the_command_that_a_restore_prints_reads_the_new_folder(installed, next_
     printed = machine.run(f"""{SET_UP}; {ADD_FOLDER}; sudo kadenza folder restore ~/Music --to "Ana's disk" """)
     machine.run("rm -r Music; " + re.search("run: (.*)", printed)[1])
     wait_song(machine, "Moved")
+
+
+@pytest.fixture
+def disk_device(tmp_path):
+    """An empty ext4 file system of 1 GiB."""
+    if not is_real_root() or not os.path.exists("/dev/loop-control"):
+        pytest.skip("needs root and loop devices")
+    output_of("mkfs.ext4", "-q", "-m", "0", tmp_path / "disk", "1G")
+    device = output_of("losetup", "--find", "--show", tmp_path / "disk")
+    yield device
+    output_of("losetup", "--detach", device)
+    (tmp_path / "disk").unlink()
+
+
+def wait_backed_up(machine):
+    def verdicts():
+        report = json.loads(machine.run("sudo kadenza folder status --json 2>/dev/null", check=False))
+        return [folder["verdict"] for folder in report["folders"]]
+
+    wait_until(lambda: verdicts() == ["backed_up"] or time.sleep(2), "the folder is backed up", 400)
+
+
+def folder_options(machine):
+    [folder] = json.loads(machine.run("sudo cat /var/lib/kadenza/node/folders/folders.json"))["folders"]
+    return {key: folder[key] for key in ("id", "path", "owner", "exclude", "all_files", "encoding", "guess")}
+
+
+def payload_sent(machine):
+    """Without the 66 bytes of Ethernet, IP and TCP headers in each packet."""
+    sent = json.loads(machine.host.run("ip -json -stats link show eth0"))[0]["stats64"]["tx"]
+    return sent["bytes"] - 66 * sent["packets"]
+
+
+def playlists(machine):
+    return re.findall("Hers|His", machine.run("sudo kadenza playlist list"))
+
+
+def test_a_dead_machine_is_replaced_with_three_commands(disk_device, internet, installed, next_tune):
+    section = (REPOSITORY / "docs/operations/nodes.md").read_text().partition("## Replace a dead node")[2]
+    invite, join, restore = re.findall(r"^(sudo .*?) +#", section, re.MULTILINE)
+    home = internet.router()
+    home.offer_port_mapping(nat_pmp=True)
+    old, bob = installed(home.host()), installed(internet.double_nat().host())
+    for track in range(24):
+        old.write(f"Music/Album/{track:02}.mp3", mp3.tune(track, 400, 320, title=f"Track{track}", artist="Ana"))
+    old.write("Music/notes.odt", b"kept by --all-files")
+    size = int(old.run("du --bytes --summarize Music").split()[0])
+    old.run(f"{SET_UP}; {ADD_FOLDER} --all-files --exclude '*.part'")
+    assert "“sudo kadenza cluster invite" in old.run("sudo kadenza folder status", check=False)
+    wait_until(home.mappings, "the RPC port is mapped")
+    assert "log in as bob" in bob.run(JOIN.replace("TOKEN", old.run(INVITE_NODE).split()[0]))
+    wait_backed_up(old)
+    for machine, name in ((old, "Hers"), (bob, "His")):
+        machine.write("list.m3u", b"#EXTM3U\n#EXTINF:400,Ana - Track1\n01.mp3\n")
+        machine.run(f"sudo kadenza playlist import list.m3u --name {name}")
+    options = folder_options(old)
+    old.host.run("ip link set eth0 down")
+    old.run("sudo systemctl kill --signal=STOP kadenza")
+    home.reboot()  # stands in for the ten minutes in which the old mapping expires
+
+    # Her home and the data folder share one disk, which is a fifth larger than her music.
+    new = installed(home.host(), devices=[disk_device])
+    new.run(f"""mount {disk_device} /mnt; install -d -m 700 -o ana -g ana /mnt/ana
+        install -d -m 700 -o kadenza -g kadenza /mnt/data /var/lib/kadenza
+        mount --bind /mnt/ana /home/ana; mount --bind /mnt/data /var/lib/kadenza
+        fallocate --length $(($(df -B1 --output=avail /mnt | tail -n 1) - {size * 6 // 5})) /mnt/filler""", "root")
+    bob.host.limit_uplink(100e6, queue_ms=50)
+    sent_before = payload_sent(bob) + payload_sent(new)
+    token = bob.run(invite.replace("NODE", old.host.name)).split()[0]
+    assert new.run(join.replace("TOKEN", token)).rstrip().endswith(restore)
+    wait_until(lambda: "Hers" in new.run("sudo kadenza playlist list", check=False), "the nodes have met", 120)
+    assert playlists(new) == ["Hers"] and playlists(bob) == ["His"]
+
+    def restored():
+        return len(new.run("find Music -name '??.mp3' 2>/dev/null", check=False).split())
+
+    new.run(f"sudo systemd-run --unit=restore --setenv=HOME=/root {restore.removeprefix('sudo ')} --yes")
+    wait_until(lambda: restored() >= 6, "a part is restored", 300)
+    # What a power cut and the next boot do to the processes.
+    new.run("sudo systemctl kill --signal=KILL restore kadenza; sudo systemctl restart kadenza-folders kadenza")
+    assert restored() < 24
+    new.run(f"{restore} --yes")
+
+    output_of("diff", "-r", *(f"/proc/{machine.init}/root/home/ana/Music" for machine in (old, new)))
+    wait_backed_up(new)
+    assert folder_options(new) == options
+    new.write("Music/Later/01.mp3", next_tune(title="Afterwards"))
+    wait_song(bob, "Afterwards")
+    assert payload_sent(bob) + payload_sent(new) - sent_before <= 1.1 * size

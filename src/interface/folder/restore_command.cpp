@@ -7,7 +7,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <cstdlib>
 #include <ctime>
 #include <functional>
 #include <mutex>
@@ -17,18 +16,14 @@
 #include <utility>
 #include <vector>
 
-#include <boost/json/serialize.hpp>
-
 #include "core/base32.hpp"
 #include "core/json_getters.hpp"
 #include "core/json_input.hpp"
 #include "core/message_json.hpp"
-#include "interface/folder/folder_view.hpp"
 #include "interface/folder/restore_target.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/progress.hpp"
-#include "interface/stopped_node.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -37,6 +32,8 @@ constexpr std::size_t kRestoreWorkers = 4;
 /// Below the size from which the node maps fresh pages for each buffer.
 constexpr std::uint64_t kRestorePieceBytes = 2U << 20U;
 constexpr int kRestoreAttempts = 3;
+/// Otherwise every remaining file would wait for its timeout.
+constexpr std::size_t kFailedReadsMax = 4 * kRestoreWorkers;
 
 std::optional<std::vector<std::uint8_t>> base32_member(const boost::json::value& answer,
                                                        std::string_view name) {
@@ -61,18 +58,17 @@ class FileRestore {
       : options_(options), target_(target), console_(console) {}
 
   /// Returns the report.
-  core::Result<boost::json::object> restore_folder(const std::string& id) {
-    boost::json::object params{{"folder", id}};
-    if (options_.originals) params["originals"] = true;
-    if (options_.at) params["at"] = options_.at->time_since_epoch().count();
+  core::Result<boost::json::object> restore_folder(const BackupEntries& backup, const EntryDone& on_done) {
     KADENZA_TRY_VOID(
-        for_each_file(std::move(params), [this](const boost::json::value& entry) { restore(entry); }));
+        for_each_file(backup, [&](const boost::json::value& entry) { restore(entry, on_done); }));
     auto summary = report();
-    summary["left_out"] = options_.originals ? 0 : left_out_;
-    summary["originals_left"] = options_.originals ? 0 : originals_;
-    summary["skipped"] = skipped_.load();
+    summary["left_out"] = options_.originals || !options_.within.empty() ? 0 : backup.left_out;
+    summary["originals_left"] = options_.originals ? 0 : backup.originals;
+    summary["skipped"] = backup.skipped;
     summary["unlisted"] = unlisted_.load();
-    summary["complete"] = complete_;
+    summary["conflicts"] = conflicts_.load();
+    summary["complete"] = backup.complete;
+    summary["retry"] = may_pass_ || !backup.complete || (!problems_.empty() && !backup.all_online);
     return summary;
   }
 
@@ -95,8 +91,8 @@ class FileRestore {
       files.push_back({{"path", valid_utf8(item.file.path)}, {"kept_as", valid_utf8(*kept)}});
       undone += is_original ? 1 : 0;
     };
-    const boost::json::object params{{"folder", options_.folder}, {"suspect", true}, {"originals", true}};
-    KADENZA_TRY_VOID(for_each_file(params, repair));
+    KADENZA_TRY(const auto backup, list_backup(options_, true));
+    KADENZA_TRY_VOID(for_each_file(backup, repair));
     return boost::json::value{{"repaired", files.size()}, {"failed", problems_.size()},
                               {"files", files},           {"changed", skipped_.load()},
                               {"problems", problems_},    {"dry_run", options_.dry_run},
@@ -128,32 +124,11 @@ class FileRestore {
   }
 
  private:
-  /// Of the pages of `folder.backup`.
-  core::Result<void> for_each_file(boost::json::object params,
+  core::Result<void> for_each_file(const BackupEntries& backup,
                                    const std::function<void(const boost::json::value&)>& work) {
-    progress_.emplace(console_, 0, 0);
-    for (bool more = true; more;) {
-      KADENZA_TRY(const auto page, ask_node(options_.data, "folder.backup", params));
-      // An older node would ignore these parameters, and list the current files.
-      const bool is_older = !page.as_object().contains("complete");
-      if ((is_older && (params.contains("at") || params.contains("suspect"))) ||
-          (options_.originals && !page.as_object().contains("originals")))
-        return core::fail(core::Errc::kUnavailable,
-                          tr("The running node is too old for this. Restart it with this version."));
-      complete_ = complete_ && (is_older || core::json_flag(page, "complete"));
-      left_out_ = core::json_number(page, "left_out");
-      originals_ = core::json_number(page, "originals");
-      progress_->set_total(core::json_number(page, "bytes"));
-      const auto& files = list_of(page, "files");
-      if (files.empty() && options_.at && complete_ && !params.contains("cursor"))
-        return core::fail(
-            core::Errc::kNotFound,
-            tr("The backup has no files of that date. Give one after the folder's first scan."));
-      in_parallel(files.size(), [&](std::size_t index) { work(files[index]); });
-      if (fatal_) return std::unexpected(*fatal_);
-      params["cursor"] = text_of(page, "next");
-      more = page.as_object().contains("next");
-    }
+    progress_.emplace(console_, backup.bytes, 0);
+    in_parallel(backup.files.size(), [&](std::size_t index) { work(backup.files[index]); });
+    if (fatal_) return std::unexpected(*fatal_);
     for (const auto& [item, rip] : renamed_rips_) {
       restore_other_rip(item, rip);
       if (fatal_) return std::unexpected(*fatal_);
@@ -181,11 +156,7 @@ class FileRestore {
     }
   }
 
-  void restore(const boost::json::value& entry) {
-    if (options_.skip_deleted && core::json_flag(entry, "deleted")) {
-      ++skipped_;
-      return;
-    }
+  void restore(const boost::json::value& entry, const EntryDone& on_done) {
     const RestoreItem item{restored_file(entry), text_of(entry, "song")};
     if (item.file.path.ends_with('/')) {
       if (options_.dry_run || core::json_flag(entry, "deleted")) return;
@@ -203,9 +174,12 @@ class FileRestore {
         return;
       }
       done = core::fail(core::Errc::kNotFound, tr("Only another rip of this song is stored, or this file "
-                                                  "with its earlier tags. --other-rips writes that one."));
+                                                  "with other tags. --other-rips writes that one."));
     }
+    if (!done && done.error().code == core::Errc::kConflict && !core::json_flag(entry, "deleted"))
+      ++conflicts_;
     if (!done) return note_problem(item, done.error());
+    on_done(entry, *done);
     if (core::json_flag(entry, "unlisted")) ++unlisted_;
     if (const auto* outdated = entry.as_object().if_contains("outdated"))
       note_problem(item, {core::Errc::kNotFound, core::message_in(*outdated)});
@@ -223,14 +197,18 @@ class FileRestore {
     problem["path"] = valid_utf8(item.file.path);
     problems_.emplace_back(std::move(problem));
     if (!options_.json) progress_->say(printable(item.file.path + ": " + describe(error)));
+    may_pass_ = may_pass_ || (error.code != core::Errc::kNotFound && error.code != core::Errc::kConflict);
     if (error.code == core::Errc::kNoSpace) stop(error);
   }
 
-  /// `unavailable`: the node's reason why no stored file has these bytes, or null.
-  core::Result<void> restore_file(const RestoreItem& item, const boost::json::value* unavailable) {
+  /// `unavailable`: the node's reason why no stored file has these bytes, or null. False if the file was
+  /// there.
+  core::Result<bool> restore_file(const RestoreItem& item, const boost::json::value* unavailable) {
     KADENZA_TRY(const auto state, target_.state_of(item.file));
     if (state == RestoreTarget::State::kDifferent)
-      return core::fail(core::Errc::kConflict, tr("A different file has this name. It was left as it is."));
+      return core::fail(core::Errc::kConflict,
+                        tr("A different file has this name. It was left as it is. To get the backup's "
+                           "version, move it away and run this again."));
     if (state == RestoreTarget::State::kAbsent) {
       if (unavailable != nullptr) return core::fail(core::Errc::kNotFound, core::message_in(*unavailable));
       const auto source = [&](core::ByteRange range) { return read(item, range); };
@@ -244,7 +222,7 @@ class FileRestore {
       ++restored_;
       bytes_ += item.file.size;
     }
-    return {};
+    return state == RestoreTarget::State::kAbsent;
   }
 
   core::Result<std::vector<std::uint8_t>> read(const RestoreItem& item, core::ByteRange range) {
@@ -261,6 +239,7 @@ class FileRestore {
           bytes = std::move(*decoded);  // from an older node
         const std::scoped_lock lock(mutex_);
         progress_->moved(static_cast<std::int64_t>(bytes.size()));
+        failed_reads_ = 0;
         return bytes;
       }
       if (answer.error().code == core::Errc::kNotFound) return std::unexpected(answer.error());
@@ -268,10 +247,14 @@ class FileRestore {
         std::this_thread::sleep_for(std::chrono::milliseconds(300) * attempt);
         continue;
       }
-      if (const auto alive = ask_node(options_.data, "folder.progress", {}); !alive) {
-        const std::scoped_lock lock(mutex_);
-        stop(alive.error());
-      }
+      const auto alive = ask_node(options_.data, "folder.progress", {});
+      const std::scoped_lock lock(mutex_);
+      if (!alive) stop(alive.error());
+      const bool is_outage = answer.error().code == core::Errc::kUnavailable ||
+                             answer.error().code == core::Errc::kDeadlineExceeded;
+      if (alive && is_outage && ++failed_reads_ >= kFailedReadsMax)
+        stop({core::Errc::kUnavailable, tr("The nodes with the backup have stopped answering. Run this again "
+                                           "when they are back; it continues where it stopped.")});
       return std::unexpected(answer.error());
     }
   }
@@ -286,59 +269,18 @@ class FileRestore {
   const RestoreTarget& target_;
   Console& console_;
   std::atomic<bool> stopped_ = false;
-  std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0;
-  std::uint64_t left_out_ = 0, originals_ = 0;
-  bool complete_ = true;
+  std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0, conflicts_ = 0;
   std::mutex mutex_;  // guards all below
   std::optional<Progress> progress_;
   std::optional<core::Error> fatal_;
   std::uint64_t restored_ = 0, bytes_ = 0, present_ = 0, other_rips_ = 0;
   boost::json::array problems_;
+  bool may_pass_ = false;         ///< another run may not have one of them
+  std::size_t failed_reads_ = 0;  ///< of different files, since the last read that worked
   /// Files and their substitutes of another extension. These come last, since their names may be other
   /// files'.
   std::vector<std::pair<RestoreItem, RestoreItem>> renamed_rips_;
 };
-
-std::string quoted_for_shell(const std::string& word) {
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
-
-std::string folder_command_for(const RestoreOptions& options, const std::string& arguments) {
-  if (is_service_folder(options.data)) return fmt::format("{} folder {}", "sudo kadenza", arguments);
-  return fmt::format("{} folder {} --data {}",
-                     std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza", arguments,
-                     quoted_for_shell(printable(options.data.string())));
-}
-
-/// The packaged service cannot see home directories, and needs kadenza-add-folder to mount one.
-std::string add_command_for(const RestoreOptions& options, const boost::json::value& report) {
-  const auto arguments = quoted_for_shell(text_of(report, "to")) + " --id " + text_of(report, "id");
-  if (is_service_folder(options.data)) return "sudo kadenza-add-folder " + arguments;
-  return folder_command_for(options, "add " + arguments);
-}
-
-void print_omissions(const boost::json::value& report, Console& console) {
-  if (const auto count = core::json_number(report, "skipped"); count > 0)
-    console.out << trf("Deleted files that were skipped: {}.", count) << '\n';
-  if (const auto count = core::json_number(report, "left_out"); count > 0)
-    console.out
-        << trf("Other files that were never backed up, because the folder was added without --all-files: {}.",
-               count)
-        << '\n';
-  if (const auto count = core::json_number(report, "originals_left"); count > 0)
-    console.out << trf("Other versions of files whose audio has changed: {}. To write them, run this with "
-                       "--originals --to FOLDER.",
-                       count)
-                << '\n';
-  if (const auto count = core::json_number(report, "unlisted"); count > 0) {
-    console.out << trf("Files whose names were not backed up: {}. They go to “Kadenza recovered”, and may be "
-                       "newer versions of restored files.",
-                       count)
-                << '\n';
-  }
-}
 
 }  // namespace
 
@@ -398,58 +340,47 @@ void print_restore_report(const boost::json::value& report, Console& console) {
               << '\n';
 }
 
-ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
-  const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
-  if (!folder) return failed(console, folder.error(), options.json);
-  // A new machine may read the lost folder's path already, as a new and empty folder.
-  if (!options.at && core::json_flag(*folder, "local") && core::json_number(*folder, "bytes") == 0) {
-    const auto advice =
-        trf("This node's folder {} has no known files. To restore a lost folder, give its id from “kadenza "
-            "folder list”.",
-            text_of(*folder, "path"));
-    return failed(console, {core::Errc::kNotFound, advice}, options.json);
-  }
-  const std::filesystem::path to =
-      options.to.empty() ? std::string(folder->at("path").as_string()) : options.to;
-  const auto target = RestoreTarget::open(to, !options.dry_run);
-  if (!target) return failed(console, target.error(), options.json);
-  FileRestore restore(options, *target, console);
-  auto ran = restore.restore_folder(text_of(*folder, "id"));
-  if (!ran) return failed(console, ran.error(), options.json);
-  auto& summary = *ran;
-  summary["id"] = text_of(*folder, "id");
-  summary["to"] = valid_utf8(to.string());
-  summary["dry_run"] = options.dry_run;
-  if (!core::json_flag(*folder, "complete")) summary["complete"] = false;
-  const boost::json::value report = std::move(summary);
-  if (options.json) {
-    console.out << boost::json::serialize(report) << '\n';
-  } else {
-    print_restore_report(report, console);
-    print_omissions(report, console);
-    if (options.at && options.to.empty() && core::json_number(report, "failed") > 0)
-      console.out
-          << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.")
-          << '\n';
-    const bool wrote_folder = !options.dry_run && !options.originals;
-    if (wrote_folder && !core::json_flag(*folder, "local")) {
-      console.out << trf("To read it in place on this node, run: {}", add_command_for(options, report))
-                  << '\n';
-    } else if (wrote_folder && !options.at &&
-               (to / "").lexically_normal() != std::filesystem::path(text_of(*folder, "path")) / "") {
-      console.out << trf("To read it instead of {}, run: {}", text_of(*folder, "path"),
-                         folder_command_for(options, "remove " + text_of(report, "id")) + " && " +
-                             add_command_for(options, report))
-                  << '\n';
+std::string path_base32(std::string_view path) {
+  return core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()));
+}
+
+core::Result<BackupEntries> list_backup(const RestoreOptions& options, bool suspect) {
+  boost::json::object params{{"folder", options.folder},
+                             {"path_base32", path_base32(options.within)},
+                             {"suspect", suspect},
+                             {"originals", suspect || options.originals}};
+  if (options.at) params["at"] = options.at->time_since_epoch().count();
+  BackupEntries backup;
+  for (bool more = true; more;) {
+    KADENZA_TRY(const auto page, ask_node(options.data, "folder.backup", params));
+    // An older node would ignore these parameters, and list the current files.
+    const auto lacks = [&page](const char* field) { return !page.as_object().contains(field); };
+    if (((options.at || suspect) && lacks("complete")) || (options.originals && lacks("originals")) ||
+        (!options.within.empty() && lacks("all_online")))
+      return core::fail(core::Errc::kUnavailable,
+                        tr("The running node is too old for this. Restart it with this version."));
+    backup.complete = backup.complete && core::json_flag(page, "complete", true);
+    backup.all_online = core::json_flag(page, "all_online");
+    backup.left_out = core::json_number(page, "left_out");
+    backup.originals = core::json_number(page, "originals");
+    for (const auto& entry : list_of(page, "files")) {
+      if (options.skip_deleted && core::json_flag(entry, "deleted")) {
+        ++backup.skipped;
+      } else {
+        backup.files.push_back(entry);
+        backup.bytes += core::json_number(entry, "size");
+      }
     }
+    params["cursor"] = text_of(page, "next");
+    more = !lacks("next");
   }
-  if (!core::json_flag(report, "complete")) {
-    console.err << tr("Too few nodes are online to be sure that these are all files. Run this again later.")
-                << '\n';
-    return ExitCode::kFailed;
-  }
-  return core::json_number(report, "failed") + core::json_number(report, "unlisted") > 0 ? ExitCode::kFailed
-                                                                                         : ExitCode::kOk;
+  return backup;
+}
+
+core::Result<boost::json::object> restore_entries(const RestoreOptions& options, const RestoreTarget& target,
+                                                  const BackupEntries& backup, const EntryDone& on_done,
+                                                  Console& console) {
+  return FileRestore(options, target, console).restore_folder(backup, on_done);
 }
 
 }  // namespace kadenza::interface

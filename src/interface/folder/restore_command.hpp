@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <boost/json/value.hpp>
@@ -25,6 +28,8 @@ struct RestoreOptions {
   bool skip_deleted = false, other_rips = false, dry_run = false, json = false;
   bool originals = false;  ///< restore: only the earlier audio of changed files; repair: also undo the
                            ///< changes in a directory
+  std::string within;      ///< restore: only this relative path
+  bool confirmed = false, cancel = false;
 };
 
 struct RestoreItem {
@@ -41,8 +46,24 @@ core::Result<boost::json::value> restore_items(const RestoreOptions& options, co
                                                const std::vector<RestoreItem>& items, Console& console);
 void print_restore_report(const boost::json::value& report, Console& console);
 
-/// Writes a folder's files back. The node only serves the list and the bytes, so it needs no write access.
-ExitCode run_folder_restore(const RestoreOptions& options, Console& console);
+/// How the control socket takes a path, which may be any bytes.
+std::string path_base32(std::string_view path);
+
+/// One version of a folder's list, however long its restore takes.
+struct BackupEntries {
+  boost::json::array files;  ///< of `folder.backup`
+  std::uint64_t bytes = 0, skipped = 0, left_out = 0, originals = 0;
+  bool complete = true, all_online = true;
+};
+/// `suspect`: the files for a repair.
+core::Result<BackupEntries> list_backup(const RestoreOptions& options, bool suspect = false);
+
+/// Called on any thread for each entry whose file is in place. `written`: it was not there before.
+using EntryDone = std::function<void(const boost::json::value& entry, bool written)>;
+/// As restore_items(), with substitutes and empty directories.
+core::Result<boost::json::object> restore_entries(const RestoreOptions& options, const RestoreTarget& target,
+                                                  const BackupEntries& backup, const EntryDone& on_done,
+                                                  Console& console);
 
 /// Writes the good versions of the suspect files at or below the relative `path` into `options.to`, undoes
 /// the last change of a file that `path` names, and returns a report. Fails as restore_items() does.

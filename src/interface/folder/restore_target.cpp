@@ -116,7 +116,9 @@ std::unexpected<core::Error> RestoreTarget::failure(std::string_view path, int e
                                                        : core::Errc::kInvalidArgument;
   const auto whole = (path.empty() ? path_ : path_ / path).string();
   if (!path.empty() && (error == ELOOP || error == ENOTDIR))
-    return core::fail(code, trf("Cannot restore {}: a link or a file is in the place of its folder.", whole));
+    return core::fail(code, trf("Cannot restore {}: a link or a file is in the place of its folder. Write it "
+                                "elsewhere with --to, and move it there.",
+                                whole));
   return core::fail(code, trf("Cannot restore {}: {}.", whole, std::generic_category().message(error)));
 }
 

@@ -16,6 +16,7 @@
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/walk.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -47,10 +48,15 @@ core::Message only_tracks_stored() {
                        "trash list” may have an earlier version of the whole image.");
 }
 
+bool is_asked_for(std::string_view key, const BackupQuery& query) {
+  return query.within.empty() || is_below(path_of_key(key), query.within);
+}
+
 void add_backup_entry(const std::string& path, const KnownFile& known, const BackupQuery& query,
                       BackupListing& listing, std::vector<WantedFile>& wanted) {
   const auto held = held_file(known);
   const bool has_gap = known.gap != KnownFile::Gap::kNone;
+  if (!is_asked_for(path, query)) return;
   if (is_displaced(path) || (query.suspect && (known.deleted || !known.suspect)) ||
       (has_gap && known.deleted && !held))
     return;
@@ -170,6 +176,39 @@ Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& li
   co_return Result<void>();
 }
 
+/// A deleted file leaves the list if another path has its bytes, because it looks like a move. An album must
+/// come back whole, so this adds those that went with its last deletion and have a twin outside it.
+Task<Result<void>> add_deleted_duplicates(const Context& context, SharedFileList& list,
+                                          const BackupQuery& query, BackupListing& listing,
+                                          std::vector<WantedFile>& wanted) {
+  constexpr auto kOneDeletion = std::chrono::minutes(1);
+  const auto& known = list->known();
+  std::map<std::string, KnownFile> gone;
+  file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
+    if (is_asked_for(path, query) && known.find(path) == nullptr && file.until >= gone[path].until)
+      gone[path] = file;
+  };
+  KADENZA_CO_TRY_VOID(co_await file_lists::visit_versions(context.documents, list->id(), std::move(note),
+                                                          context.deadline()));
+  core::WallTime last{};
+  for (const auto& entry : gone) last = std::max(last, entry.second.until);
+  for (const auto& entry : known.files()) {
+    if (is_asked_for(entry.first, query)) last = std::max(last, entry.second.until);
+  }
+  for (const auto& entry : gone) {
+    const auto held = held_file(entry.second);
+    const auto is_twin = [&](const std::string& other) {
+      return !is_asked_for(other, query) &&
+             held_file(*known.find(other)).value_or(library::FileSong()).audio == held->audio;
+    };
+    const bool is_kept =
+        held ? std::ranges::any_of(known.paths_of(held->id), is_twin) : entry.second.is_empty();
+    if (is_kept && last - entry.second.until < kOneDeletion)
+      add_backup_entry(entry.first, entry.second, query, listing, wanted);
+  }
+  co_return Result<void>();
+}
+
 /// Falls back to the song's stored audio when no online node is known to have the exact file. `readable`: an
 /// online node has the song's current audio.
 Task<Result<void>> fall_back_on_song(const Context& context, BackupFile& file, bool readable) {
@@ -202,11 +241,14 @@ Task<Result<void>> locate_files(const Context& context, std::string folder, Back
   for (const WantedFile& file : wanted) files.push_back(listing.files[file.index].stored);
   KADENZA_CO_TRY(const auto backup,
                  co_await context.referenced_songs.backup(files, std::move(folder), files));
+  listing.all_online = backup.complete;
   std::vector<std::size_t> of_songs;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     BackupFile& file = listing.files[wanted[i].index];
     if (const auto& row = backup.files[i].readable_as) {
       file.stored.id = *row;
+      file.has_spare_copy = backup.files[i].stored_here && backup.files[i].copies > 0 && !file.deleted &&
+                            wanted[i].has_song && !wanted[i].is_image;
     } else if (!wanted[i].has_song) {
       file.unavailable = no_online_copy();
     } else if (wanted[i].is_image) {
@@ -276,14 +318,18 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
     for (const auto& entry : then.files) add_backup_entry(entry.first, entry.second, query, listing, wanted);
     listing.complete = then.complete;
   } else {
-    if (!query.suspect && !query.originals)
-      KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
+    if (!query.suspect && !query.originals) {
+      auto adding = query.within.empty() ? add_unlisted_holds(context, list, listing, wanted)
+                                         : add_deleted_duplicates(context, list, query, listing, wanted);
+      KADENZA_CO_TRY_VOID(co_await std::move(adding));
+    }
     std::optional<PathSet> undoable;
     if (query.suspect && query.originals) {
       KADENZA_CO_TRY(undoable, co_await undoable_paths(context, list));
     }
     const auto& files = list->known().files();
     for (const auto& [path, file] : files) {
+      if (!is_asked_for(path, query)) continue;
       if (is_original(path) && held_file(file)) {
         ++listing.originals;
         if (query.originals) add_original(list->known(), path, undoable, listing, wanted);

@@ -29,6 +29,7 @@ struct BackupFile {
   std::optional<core::Message> outdated = {};     ///< why the folder's later version has no backup
   std::shared_ptr<const core::Song> other_rip = {};
   std::optional<library::FileSong> earlier_tags = {};  ///< a readable version of an unavailable file
+  bool has_spare_copy = false;                         ///< this node stores its song, and so does another
 };
 
 struct BackupQuery {
@@ -37,6 +38,7 @@ struct BackupQuery {
   /// Only the originals and the suspect recordings. With `suspect`, also the newest original of each other
   /// file.
   bool originals = false;
+  std::string within = {};  ///< only this file or directory
 
   friend bool operator==(const BackupQuery&, const BackupQuery&) = default;
 };
@@ -44,6 +46,7 @@ struct BackupQuery {
 struct BackupListing {
   std::vector<BackupFile> files;  ///< sorted by path
   bool complete = true;           ///< false: too few nodes answered, so files may be missing
+  bool all_online = true;         ///< false: an unavailable file may be on an offline node
   std::uint64_t bytes = 0;
   std::uint64_t left_out = 0;   ///< files that the backup's rules do not cover
   std::uint64_t originals = 0;  ///< in the folder, whether or not `files` has them

@@ -26,6 +26,8 @@
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/hung_paths.hpp"
+#include "services/folders/restore/restored_files.hpp"
+#include "services/folders/restore/restores.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -64,7 +66,7 @@ std::unexpected<core::Error> unknown_folder(const std::string& selector) {
                                   "There is no library folder “{}”. See “kadenza folder list”.", selector));
 }
 
-/// Infers --all-files from the file list, because a folder's options are lost with its node.
+/// Infers --all-files from the file list, for a folder whose options were not replicated.
 bool needs_all_files(const rules::ingest::KnownFiles& known) {
   FolderSettings usual;
   usual.companions = true;
@@ -72,6 +74,18 @@ bool needs_all_files(const rules::ingest::KnownFiles& known) {
     return !entry.second.deleted && !has_disc_image_name(entry.first) &&
            !is_backed_up(usual, {entry.first, entry.second.stamp}, true);
   });
+}
+
+/// What was private at a path stays so when another folder continues there.
+FolderSettings with_exclusions_of(const FolderSettings& earlier, FolderSettings settings) {
+  for (const std::string& pattern : earlier.exclude) {
+    if (std::ranges::count(settings.exclude, pattern) == 0) settings.exclude.push_back(pattern);
+  }
+  settings.erased = earlier.erased;
+  settings.erased_hashes.insert(settings.erased_hashes.end(), earlier.erased_hashes.begin(),
+                                earlier.erased_hashes.end());
+  settings.shares_exclusions = earlier.shares_exclusions;
+  return settings;
 }
 
 Result<void> check_readable(const AddRequest& request) {
@@ -99,11 +113,14 @@ Result<void> check_readable(const AddRequest& request) {
 FolderService::FolderService(Context context)
     : context_(std::move(context)), background_(context_.strand, core::Background::OnException::kLog) {}
 
+FolderService::~FolderService() = default;
+
 Result<std::unique_ptr<FolderService>> FolderService::open(
     Context context, const std::vector<std::filesystem::path>& configured) {
   std::unique_ptr<FolderService> service(new FolderService(std::move(context)));
   const auto file = service->context_.directory / "folders.json";
   KADENZA_TRY(const auto saved, load_registry(file));
+  KADENZA_TRY(service->restores_, Restores::open(*service));
   std::set<std::string> paths;
   for (const auto& path : configured) paths.insert(normal_path(path));
   auto& registry = service->registry_ = saved;
@@ -115,6 +132,10 @@ Result<std::unique_ptr<FolderService>> FolderService::open(
   for (const std::string& path : paths) {
     auto entry = std::ranges::find(registry, path, &FolderSettings::path);
     if (entry == registry.end() || entry->removed) KADENZA_TRY_VOID(service->check_path({path}, active));
+    if (entry == registry.end() && service->restores_->is_inheriting()) {
+      service->waiting_paths_.push_back(path);
+      continue;
+    }
     if (entry == registry.end()) {
       entry = registry.emplace(registry.end());
       entry->id = service->new_id(path);
@@ -136,8 +157,18 @@ std::string FolderService::new_id(const std::string& path) const {
   return core::sha256(seed).text().substr(0, kFolderIdLength);
 }
 
+bool FolderService::has_read(const std::string& id) const {
+  return std::ranges::find(registry_, id, &FolderSettings::id) != registry_.end();
+}
+
+std::shared_ptr<Folder> FolderService::make_folder(const FolderSettings& settings) {
+  auto folder = std::make_shared<Folder>(context_, settings);
+  folder->state().restoring = restores_->is_writing(settings.id);
+  return folders_[settings.path] = std::move(folder);
+}
+
 void FolderService::launch(const FolderSettings& settings) {
-  const auto& folder = folders_[settings.path] = std::make_shared<Folder>(context_, settings);
+  const auto folder = make_folder(settings);
   if (!stopped_) folder->start();
 }
 
@@ -147,6 +178,7 @@ void FolderService::start() {
       launch(settings);
   }
   background_.spawn([this] { return release_unconfigured(); });
+  background_.spawn_restarting([this] { return restores_->run(); }, context_.clock, context_.timers);
   background_.spawn([this] { return hold_listed_files(context_); });
   background_.spawn([this] { return evict_erased_files(context_); });
 }
@@ -267,16 +299,23 @@ Result<void> FolderService::check_path(const AddRequest& request,
   return {};
 }
 
+Task<Result<SharedOptions>> FolderService::options_of(FoundFolder folder) {
+  KADENZA_CO_TRY(auto options, co_await shared_options(context_, folder.listed.id));
+  if (!options.found) options.settings.all_files = needs_all_files((*folder.list)->known());
+  co_return options;
+}
+
 Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
   FolderSettings settings;
   auto entry = std::ranges::find(registry_, request.id, &FolderSettings::id);
   if (entry == registry_.end()) entry = std::ranges::find(registry_, request.path, &FolderSettings::path);
   if (entry != registry_.end()) settings = *entry;
-  settings.configured = settings.configured && folders_.contains(request.path);
+  const auto running = folders_.find(request.path);
+  const bool configured =
+      request.configured || (running != folders_.end() && running->second->state().settings.configured);
   if (!request.id.empty()) {
-    const auto running = folders_.find(request.path);
     const bool is_same = running != folders_.end() && running->second->state().settings.id == request.id;
-    if (!is_same && (running != folders_.end() || select(request.id))) {
+    if (!is_same && ((running != folders_.end() && !request.for_restore) || select(request.id))) {
       co_return core::fail(Errc::kConflict,
                            core::message("folder_id_in_use",
                                          "This node already reads that folder or this path. Run "
@@ -284,7 +323,20 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
     }
     KADENZA_CO_TRY(const auto found, co_await find(request.id, true));
     if (!found.list->is_complete()) co_return incomplete_list();
-    if (settings.id != found.listed.id) settings.all_files = needs_all_files((*found.list)->known());
+    if (settings.id != found.listed.id) {
+      KADENZA_CO_TRY(auto options, co_await options_of(found));
+      const Restore* restore = restores_->find(found.listed.id);
+      const bool is_inherited = restore != nullptr && restore->phase == Restore::Phase::kInherited;
+      if (is_inherited && !options.has_exclusions && !request.exclude && !request.for_restore) {
+        co_return core::fail(
+            Errc::kConflict,
+            core::message(
+                "folder_exclusions_unknown",
+                "This is the replaced machine's folder, and what it excluded is not known. Run “kadenza "
+                "folder add” with its --exclude patterns, or with --exclude '' if it had none."));
+      }
+      settings = with_exclusions_of(settings, std::move(options.settings));
+    }
     settings.id = found.listed.id;
     settings.owner = found.listed.owner;
   }
@@ -293,7 +345,9 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
     const auto listed = all.value_or(std::vector<ListedFolder>());
     const auto current = std::ranges::find(listed, settings.id, &ListedFolder::id);
     const std::uint64_t epoch = current != listed.end() ? current->epoch : 0;
-    const bool is_own = current != listed.end() && current->node == context_.node && epoch == settings.epoch;
+    // A successor has the name of the old machine, which may be repaired and return.
+    const bool is_own = has_read(settings.id) && current != listed.end() && current->node == context_.node &&
+                        epoch == settings.epoch;
     const auto now = static_cast<std::uint64_t>(context_.clock.wall_now().time_since_epoch().count());
     if (!request.id.empty() && !is_own) settings.epoch = std::max({epoch + 1, settings.epoch + 1, now});
     // The id has gone to another node since this path was removed, so the path starts anew.
@@ -302,10 +356,13 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
   if (settings.id.empty()) settings.id = new_id(request.path);
   settings.path = request.path;
   settings.removed = false;
-  settings.companions = settings.disc_images = true;
-  KADENZA_CO_TRY(const auto owner,
-                 folder_owner(context_, request.owner.empty() ? settings.owner : request.owner));
-  settings.owner = core::owner_key(owner);
+  settings.configured = configured;
+  if (!request.for_restore && !request.configured)
+    settings.companions = settings.disc_images = settings.shares_exclusions = true;
+  const auto owner = folder_owner(context_, request.owner.empty() ? settings.owner : request.owner);
+  // A restore must not depend on an account. The scan warns about a disabled one.
+  if (!owner && !request.for_restore && !request.configured) co_return std::unexpected(owner.error());
+  if (owner) settings.owner = core::owner_key(*owner);
   settings.exclude = request.exclude.value_or(settings.exclude);
   std::erase(settings.exclude, "");
   if (settings.exclude.size() > kExclusionsMax) {
@@ -338,14 +395,24 @@ Task<Result<void>> FolderService::store(FolderSettings settings) {
 }
 
 Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
+  if (!request.configured) KADENZA_CO_TRY_VOID(co_await restores_->await_inheritance());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (request.path.starts_with('/')) request.path = normal_path(request.path);
   auto check = [this, &request, registry = registry_]() -> Result<void> {
     KADENZA_TRY_VOID(check_path(request, registry));
-    return check_readable(request);
+    return request.configured ? Result<void>() : check_readable(request);
   };
   KADENZA_CO_TRY_VOID(co_await core::run_on(context_.disk, std::move(check)));
+  const bool is_new_path =
+      std::ranges::find(registry_, request.path, &FolderSettings::path) == registry_.end();
+  if (request.id.empty() && is_new_path) request.id = co_await restores_->recognise(request.path);
   KADENZA_CO_TRY(const auto settings, co_await settings_for(request));
+  const bool takes_over = !request.id.empty() && !select(settings.id);
+  if (takes_over) {
+    if (folders_.contains(settings.path)) KADENZA_CO_TRY_VOID(co_await give_way(settings.path));
+    KADENZA_CO_TRY_VOID(co_await restores_->note_takeover(settings, request.for_restore));
+    foreign_.reset();
+  }
 
   bool full = false;
   if (const auto running = folders_.find(settings.path); running != folders_.end()) {
@@ -359,9 +426,39 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
            old.epoch != settings.epoch;
   }
   KADENZA_CO_TRY(const auto folder, co_await reconfigure(settings));
+  if (takes_over && !request.for_restore) (void)co_await restores_->finish(settings.id, true);
   folder->request_scan(full, request.release_copies);
   if (!stopped_) folder->start();
   co_return folder;
+}
+
+Task<void> FolderService::add_configured() {
+  const auto paths = std::exchange(waiting_paths_, {});
+  for (const std::string& path : paths) {
+    const AddRequest request{.path = path, .configured = true};
+    const auto added = co_await add(request);
+    if (!added) core::log::warn("{}: {}", path, added.error().detail);
+  }
+}
+
+/// Removes the folder at `path`, whose files another folder will list. It is forgotten only if its backup has
+/// nothing but those files.
+Task<Result<void>> FolderService::give_way(std::string path) {
+  KADENZA_CO_TRY(const auto found, co_await find(path, true));
+  const auto absent = co_await unwritten_files(found.local->state());
+  const auto released = co_await release(found.local);
+  if (!released) {
+    launch(found.local->state().settings);
+    co_return released;
+  }
+  folders_.erase(path);
+  const auto is_only_in_backup = [](const auto& entry) {
+    return entry.second.deleted || entry.second.suspect;
+  };
+  if (!absent.empty() || found.local->state().taken_over ||
+      std::ranges::any_of((*found.list)->known().files(), is_only_in_backup))
+    co_return Result<void>();
+  co_return co_await forget_folder(found);
 }
 
 /// Stores the settings, and replaces the folder at their path with one that has yet to be started.
@@ -380,7 +477,7 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::reconfigure(FolderSettings 
         old.settings.all_files != settings.all_files)
       co_await core::run_on(context_.blocking, std::move(reconsider));
   }
-  co_return folders_[settings.path] = std::make_shared<Folder>(context_, settings);
+  co_return make_folder(settings);
 }
 
 /// Drops the folder's references. The cache is cleared first, so after an interruption the next scan
@@ -403,6 +500,8 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   context_.referenced_songs.set_offline(state.settings.path, false);
   auto settings = state.settings;
   settings.removed = true;
+  if (state.listed) (void)co_await share_options(context_, settings);
+  KADENZA_CO_TRY_VOID(co_await restores_->drop(settings.id));
   co_return co_await store(std::move(settings));
 }
 
@@ -429,7 +528,8 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
     KADENZA_CO_TRY(const auto listed,
                    co_await file_lists::listed_folders(context_.documents, context_.deadline()));
     const auto entry = std::ranges::find(listed, found.listed.id, &ListedFolder::id);
-    if (entry != listed.end() && entry->node != context_.node) {
+    if (entry != listed.end() &&
+        (entry->node != context_.node || entry->epoch > found.local->state().settings.epoch)) {
       co_return core::fail(
           Errc::kConflict,
           core::message(
@@ -454,9 +554,13 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
     }
     folders_.erase(settings.path);
   }
-  if (!forget) co_return found.listed;
-  const bool is_own =
-      !is_foreign && std::ranges::find(registry_, found.listed.id, &FolderSettings::id) != registry_.end();
+  if (forget) KADENZA_CO_TRY_VOID(co_await forget_folder(found));
+  co_return found.listed;
+}
+
+Task<Result<void>> FolderService::forget_folder(FoundFolder found) {
+  const bool is_foreign = found.listed.node != context_.node;
+  const bool is_own = !is_foreign && has_read(found.listed.id);
   KADENZA_CO_TRY_VOID(co_await release_folder(context_, *found.list, found.listed, is_own));
   KADENZA_CO_TRY_VOID(
       co_await file_lists::unlist_folder(context_.documents, found.listed.id, context_.deadline()));
@@ -476,7 +580,29 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
           co_await file_lists::drop_versions(context_.documents, found.listed.id, all, context_.deadline()));
     KADENZA_CO_TRY_VOID(co_await save(std::move(registry)));
   }
-  co_return found.listed;
+  co_return co_await restores_->drop(found.listed.id);
+}
+
+Task<Result<Pruned>> FolderService::remove_songs(std::string selector, bool dry_run) {
+  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
+  if (selector.empty() || selector.contains('/')) {
+    co_return core::fail(
+        Errc::kInvalidArgument,
+        core::message("folder_songs_need_id", "--songs needs the folder's id. See “kadenza folder list”."));
+  }
+  KADENZA_CO_TRY_VOID(co_await context_.check_caught_up());
+  KADENZA_CO_TRY_VOID(
+      co_await check_unused(context_, selector, !select(selector) && restores_->find(selector) == nullptr));
+  SharedFileList list(context_, selector);
+  KADENZA_CO_TRY_VOID(co_await list.load());
+  if (!list.is_complete()) co_return incomplete_list();
+  if (list->known().files().empty()) co_return unknown_folder(selector);
+  PruneRequest request{
+      .folder = selector, .whole_folder = true, .with_copies = true, .dry_run = dry_run, .songs_only = true};
+  KADENZA_CO_TRY(request.owner, folder_owner(context_, ""));
+  std::set<std::string> itself{selector};
+  KADENZA_CO_TRY(request.in_other_folders, co_await songs_of_folders(context_, std::move(itself), true));
+  co_return co_await prune_list(context_, list, std::move(request));
 }
 
 Task<Result<PruneRequest>> FolderService::prune_request(std::string id, std::string owner, bool with_copies) {
@@ -517,7 +643,7 @@ Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::str
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));
   auto settings = folder->state().settings;
-  if (std::erase(settings.erased, path) > 0) {
+  if (std::erase(settings.erased, path) + std::erase(settings.erased_hashes, erased_path_hash(path)) > 0) {
     KADENZA_CO_TRY(folder, co_await reconfigure(settings));
     if (!stopped_) folder->start();
     KADENZA_CO_TRY_VOID(co_await scan_now(folder));
@@ -578,12 +704,24 @@ Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies
   KADENZA_CO_TRY(const auto found, co_await find(selector, true));
   const auto own = std::ranges::find(registry_, found.listed.id, &FolderSettings::id);
   const bool moved_away = !found.local && found.listed.node != context_.node;
+  if (restores_->membership_of(found.listed) == Reader::kRemoved) {
+    co_return core::fail(
+        Errc::kNotFound,
+        core::message("folder_prune_node_left",
+                      "{} belongs to the node {}, which has left. If nobody will restore it from here, "
+                      "“kadenza folder remove {} --forget --songs” moves its backup and songs to the trash.",
+                      display_path(found.listed.root), found.listed.node, found.listed.id));
+  }
   if (own == registry_.end() || moved_away || (!found.local && selector.empty())) {
     co_return core::fail(
         Errc::kNotFound,
         core::message("folder_prune_elsewhere",
                       "Name a folder that this node reads or has read. {} belongs to the node {}.",
                       display_path(found.listed.root), found.listed.node));
+  }
+  if (restores_->is_writing(found.listed.id)) {
+    co_return core::fail(Errc::kConflict, describe_restore(found.listed.id, *restores_->find(found.listed.id),
+                                                           context_.clock.wall_now()));
   }
   if (found.local) {
     const auto scanned = co_await scan_now(found.local);

@@ -13,8 +13,11 @@
 #include "services/folders/folder.hpp"
 #include "services/folders/folder_backup.hpp"
 #include "services/folders/prune.hpp"
+#include "services/folders/restore/shared_options.hpp"
 
 namespace kadenza::services::folders {
+
+class Restores;
 
 struct AddRequest {
   std::string path;
@@ -26,6 +29,9 @@ struct AddRequest {
   std::optional<bool> all_files = {};                    ///< likewise
   bool release_copies = false;
   bool visible = false;  ///< the caller sees the directory
+  /// A restore is about to write folder `id` here. It replaces a folder that the node reads at `path`.
+  bool for_restore = false;
+  bool configured = false;  ///< as in FolderSettings; the directory need not exist
 };
 
 /// A folder of any node, with its file list loaded.
@@ -45,10 +51,15 @@ class FolderService {
   static core::Result<std::unique_ptr<FolderService>> open(
       Context context, const std::vector<std::filesystem::path>& configured);
 
+  ~FolderService();
+
   void start();
   core::Task<void> stop();
 
   const Context& context() const { return context_; }
+  Restores& restores() { return *restores_; }
+  /// Whether the folder is in this node's registry, even as removed.
+  bool has_read(const std::string& id) const;
   /// The matching folders of this node, or all of them for an empty selector. Fails with kNotFound.
   core::Result<std::vector<std::shared_ptr<Folder>>> select(const std::string& selector) const;
   /// The folders of other nodes, and those that were removed here.
@@ -60,9 +71,16 @@ class FolderService {
 
   /// Starts to read a folder, or changes the options of one. Its scan has been requested.
   core::Task<core::Result<std::shared_ptr<Folder>>> add(AddRequest request);
+  /// Adds the configured paths that have waited for Restores::is_inheriting() to end.
+  core::Task<void> add_configured();
+  /// The options that a folder had on its last node, as far as they are known.
+  core::Task<core::Result<SharedOptions>> options_of(FoundFolder folder);
   /// Stops scanning the folder and drops its references. `forget` also drops its holds and file list, and
   /// works for another node's folder too.
   core::Task<core::Result<file_lists::ListedFolder>> remove(std::string selector, bool forget);
+  /// Moves the songs that only this folder had to the trash. The id of a forgotten folder works too.
+  /// kConflict if the folder is another member's, or still read here.
+  core::Task<core::Result<Pruned>> remove_songs(std::string selector, bool dry_run);
   /// Scans first, so that a file which has moved or returned does not count as deleted. kConflict if the
   /// folder is offline.
   core::Task<core::Result<Pruned>> prune(std::string selector, bool with_copies, bool dry_run);
@@ -80,6 +98,9 @@ class FolderService {
   core::Task<core::Result<FolderSettings>> settings_for(AddRequest request);
   core::Task<core::Result<void>> save(std::vector<FolderSettings> registry);
   core::Task<core::Result<void>> store(FolderSettings settings);
+  std::shared_ptr<Folder> make_folder(const FolderSettings& settings);
+  core::Task<core::Result<void>> forget_folder(FoundFolder found);
+  core::Task<core::Result<void>> give_way(std::string path);
   void launch(const FolderSettings& settings);
   core::Task<core::Result<void>> release(std::shared_ptr<Folder> folder);
   core::Task<void> release_unconfigured();
@@ -96,6 +117,8 @@ class FolderService {
   std::vector<FolderSettings> unconfigured_;  ///< no longer in the configuration, and still referenced
   std::map<std::string, std::shared_ptr<Folder>> folders_;  ///< by path
   std::optional<FoundFolder> foreign_;  ///< of the last find(), for the pages of a restore
+  std::unique_ptr<Restores> restores_;
+  std::vector<std::string> waiting_paths_;  ///< for add_configured()
   bool stopped_ = false;
 };
 

@@ -97,6 +97,29 @@ core::Task<core::Result<std::set<core::SongId>>> remove_pruned_songs(const Conte
 
 }  // namespace
 
+core::Task<core::Result<void>> check_unused(const Context& context, std::string id, bool removed_here) {
+  auto members = context.members();
+  if (members.empty()) members.emplace(core::NodeId(), context.node);
+  std::string reader;
+  // A forgotten folder is not listed, but its holds still name the node that reads it.
+  library::HoldVisitor note = [&](const library::FileSong&, const core::Song& row) {
+    if (row.source && members.contains(*row.source)) reader = members.at(*row.source);
+  };
+  KADENZA_CO_TRY_VOID(co_await context.referenced_songs.visit_holds(id, std::move(note)));
+  KADENZA_CO_TRY(const auto all, co_await file_lists::listed_folders(context.documents, context.deadline()));
+  const auto listed = std::ranges::find(all, id, &file_lists::ListedFolder::id);
+  for (const auto& member : members) {
+    if (listed != all.end() && listed->node == member.second) reader = member.second;
+  }
+  if (reader.empty() || (removed_here && reader == context.node)) co_return core::Result<void>();
+  co_return core::fail(
+      core::Errc::kConflict,
+      core::message("folder_songs_in_use",
+                    "Nothing was removed, because the folder belongs to {}, a member of this cluster. "
+                    "--songs is for the folder of a node that has left, or one that you have removed here.",
+                    reader));
+}
+
 core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,
                                               file_lists::ListedFolder folder, bool own) {
   const core::Release release{
@@ -139,7 +162,8 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
                  co_await find_earlier_tags(context, request.folder, std::move(uncopied)));
 
   Pruned pruned;
-  if (!request.dry_run) KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
+  if (!request.dry_run && !request.songs_only)
+    KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
   std::set<core::SongId> seen, kept;
   std::vector<core::Song> leaving;
   listeners::IndexedJob decide = [&](std::size_t index) -> core::Task<core::Result<void>> {
@@ -162,7 +186,8 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
       co_return core::Result<void>();
     }
     // The folder's account may be an admin, who could remove what a friend has uploaded.
-    if (!is_lost && !song->owner.empty() && song->owner != core::owner_key(request.owner)) {
+    if (!is_lost && !request.songs_only && !song->owner.empty() &&
+        song->owner != core::owner_key(request.owner)) {
       warn_song_stays(
           pruned, *song,
           core::message("folder_prune_not_owned", "another account added it. Remove it in the player."));
@@ -180,6 +205,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(decide)));
   KADENZA_CO_TRY(auto refused,
                  co_await remove_pruned_songs(context, list, request, std::move(leaving), pruned));
+  if (request.songs_only) co_return pruned;
   kept.merge(refused);
 
   std::vector<DroppedFile> dropped;

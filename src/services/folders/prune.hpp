@@ -22,6 +22,7 @@ struct PruneRequest {
   bool dry_run = false;
   std::set<core::SongId> in_other_folders = {};
   std::string within = {};  ///< only this file or directory
+  bool songs_only = false;  ///< whichever account they belong to; the list and the holds stay
 };
 
 struct Pruned {
@@ -38,6 +39,9 @@ struct Pruned {
 /// Personal data moves to the songs' successors first; if that fails, nothing is removed.
 core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
                                             PruneRequest request);
+
+/// kConflict if the folder is that of a member, this node included, unless it was `removed_here`.
+core::Task<core::Result<void>> check_unused(const Context& context, std::string id, bool removed_here);
 
 /// Releases every hold of the folder. Its songs and its list stay. `own`: this node was the last to read it.
 core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,

@@ -42,6 +42,8 @@ core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::p
         for (const auto& path : erased->as_array())
           folder.erased.push_back(boost::algorithm::unhex(std::string(path.as_string())));
       }
+      folder.erased_hashes = core::json_texts(entry, "erased_hashes");
+      folder.shares_exclusions = core::json_flag(entry, "shares_exclusions");
       folder.guess = entry.at("guess").as_bool();
       folder.configured = entry.at("configured").as_bool();
       folder.removed = entry.at("removed").as_bool();
@@ -70,6 +72,8 @@ core::Result<void> save_registry(const std::filesystem::path& file,
     entry["all_files"] = folder.all_files;
     auto& erased = entry["erased"].emplace_array();
     for (const std::string& path : folder.erased) erased.emplace_back(boost::algorithm::hex(path));
+    entry["erased_hashes"] = boost::json::array(folder.erased_hashes.begin(), folder.erased_hashes.end());
+    entry["shares_exclusions"] = folder.shares_exclusions;
     entry["epoch"] = folder.epoch;
     entry["exclude"] = boost::json::array(folder.exclude.begin(), folder.exclude.end());
     entries.emplace_back(std::move(entry));

@@ -33,6 +33,9 @@ struct FolderSettings {
       {};                   ///< relative paths, any bytes; unlike `exclude`, no `add` replaces them
   bool configured = false;  ///< it comes and goes with `serve.folder`
   bool removed = false;     ///< remembered, so that adding the path again continues its file list
+  std::vector<std::string> erased_hashes = {};  ///< the erased_path_hash() of what earlier readers erased
+  /// `exclude` is replicated. An upgrade alone must not show it to friends.
+  bool shares_exclusions = true;
 
   friend bool operator==(const FolderSettings&, const FolderSettings&) = default;
 };

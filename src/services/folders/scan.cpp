@@ -17,6 +17,8 @@
 #include "services/folders/folder_playlists.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/plain_files.hpp"
+#include "services/folders/restore/restored_files.hpp"
+#include "services/folders/restore/shared_options.hpp"
 #include "services/folders/scrub.hpp"
 #include "services/folders/skipped_files.hpp"
 #include "services/folders/takeover.hpp"
@@ -51,6 +53,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
     if (!walk_.is_empty()) caught_up = co_await context_.check_caught_up();
     if (!walk_.is_empty() || folder_.list->unsaved() > 0) KADENZA_CO_TRY_VOID(co_await folder_.list.load());
     if (!walk_.is_empty() && !folder_.list.is_complete()) KADENZA_CO_TRY_VOID(co_await check_partial_list());
+    const auto unreadable = walk_.unreachable.size();
+    progress_.restoring = progress_.restoring || folder_.restoring;
+    if (progress_.restoring) leave_to_restore(progress_);
     const bool unmounted = co_await seems_unmounted(progress_, request.full);
     if (unmounted) {
       const std::string& root = folder_.settings.path;
@@ -60,16 +65,23 @@ class Scan : public std::enable_shared_from_this<Scan> {
                               "{} has none of its songs, so its disk seems to be offline. If you replaced "
                               "them, run “kadenza folder scan --full”.",
                               root)
-              : core::message("folder_empty", "{} has no music, so its disk seems to be offline.", root);
+              : core::message("folder_empty",
+                              "{} has no music, so its disk seems to be offline. If you have replaced the "
+                              "disk, run “kadenza folder restore”.",
+                              root);
       co_return outcome;
     }
     context_.referenced_songs.set_offline(folder_.settings.path, false);
     KADENZA_CO_TRY_VOID(co_await announce(everything));
+    if (!folder_.options_shared) {
+      const auto shared = co_await share_options(context_, folder_.settings);
+      folder_.options_shared = shared.has_value();
+    }
     if (!walk_.is_empty()) KADENZA_CO_TRY_VOID(co_await apply(request.full, caught_up));
     if (!walk_.is_empty() || !walk_.structure.directories.empty()) KADENZA_CO_TRY_VOID(co_await finish());
     outcome.warnings = walk_.warnings;
     if (progress_.failure) outcome.warnings.push_back(progress_.failure->detail);
-    outcome.unreadable = walk_.unreachable.size();
+    outcome.unreadable = unreadable;
     outcome.failed = progress_.failure.has_value();
     outcome.unsettled = std::move(progress_.unsettled);
     co_return outcome;
@@ -84,6 +96,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
     wanted.private_directories = context_.private_directories;
     wanted.hidden = folder_.settings.companions;
     wanted.erased.insert(folder_.settings.erased.begin(), folder_.settings.erased.end());
+    wanted.erased_hashes.insert(folder_.settings.erased_hashes.begin(), folder_.settings.erased_hashes.end());
     wanted.full = request.full;
     wanted.entering = [this](const std::string& directory) { folder_.watcher.watch(directory); };
     wanted.stopping = &folder_.stopping;
@@ -102,10 +115,15 @@ class Scan : public std::enable_shared_from_this<Scan> {
     if (has_no_news && !everything) co_return Result<void>();
     file_lists::ListedFolder own{folder_.settings.id, context_.node, folder_.settings.path,
                                  core::owner_key(progress_.owner), folder_.settings.epoch};
-    const auto all =
+    auto all =
         co_await file_lists::listed_folders(context_.documents, context_.clock.now() + kListingTimeout);
     if (all) {
       const auto entry = std::ranges::find(*all, own.id, &file_lists::ListedFolder::id);
+      const auto latest = co_await latest_reader(context_, own, context_.clock.now() + kListingTimeout);
+      if (latest && entry != all->end() && latest->epoch > std::max(own.epoch, entry->epoch)) {
+        *entry = *latest;
+        (void)co_await file_lists::list_folder(context_.documents, *latest, context_.deadline());
+      }
       if (!has_no_news || entry == all->end()) folder_.listed = entry != all->end() && *entry == own;
       folder_.taken_over.reset();
       if (entry != all->end() && entry->epoch > own.epoch) {
@@ -118,7 +136,8 @@ class Scan : public std::enable_shared_from_this<Scan> {
       }
     }
     if (folder_.taken_over) co_return std::unexpected(*folder_.taken_over);
-    // A partitioned node keeps scanning. If it overwrites a takeover, the other node's next scan restores it.
+    // A partitioned node keeps scanning. If it overwrites a takeover, a later scan of either node restores
+    // it.
     if (folder_.listed) co_return Result<void>();
     KADENZA_CO_TRY_VOID(
         co_await file_lists::list_folder(context_.documents, std::move(own), context_.deadline()));
@@ -157,10 +176,11 @@ class Scan : public std::enable_shared_from_this<Scan> {
     }
     // No checkpoint from here on, so that an interrupted scan still finds a playlist changed the next time.
     KADENZA_CO_TRY(const auto troubled, co_await list_plain_files(progress_));
-    KADENZA_CO_TRY_VOID(co_await forget_vanished(progress_));
+    if (!progress_.restoring) KADENZA_CO_TRY_VOID(co_await forget_vanished(progress_));
     for (const auto& old : progress_.replaced_suspects)
       KADENZA_CO_TRY_VOID(co_await supersede(folder_, old, old.path));
-    KADENZA_CO_TRY_VOID(co_await settle_originals(folder_, progress_.moved, progress_.time));
+    if (!progress_.restoring)
+      KADENZA_CO_TRY_VOID(co_await settle_originals(folder_, progress_.moved, progress_.time));
     // The playlists of a removed account have been erased with it.
     const auto owner = core::owner_key(progress_.owner);
     if (context_.accounts.principal_of(owner) || std::ranges::count(context_.users(), owner) > 0)

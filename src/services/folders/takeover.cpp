@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <map>
+#include <sstream>
 #include <utility>
 
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/holds.hpp"
+#include "services/file_lists/shards.hpp"
 #include "services/folders/scan_progress.hpp"
 #include "services/folders/skipped_files.hpp"
 
@@ -34,6 +36,29 @@ Result<std::map<std::string, ScannedFile>> scanned_files(ScanCache& cache) {
 }
 
 }  // namespace
+
+Task<Result<file_lists::ListedFolder>> latest_reader(const Context& context, file_lists::ListedFolder own,
+                                                     core::Deadline deadline) {
+  const std::string prefix = "reader/", name = file_lists::index_name(own.id);
+  KADENZA_CO_TRY(const auto index, co_await context.documents.read(name, deadline));
+  const auto& fields = index.document.fields.entries();
+  const auto own_key = prefix + std::to_string(own.epoch);
+  if (own.epoch > 0 && !fields.contains(own_key)) {
+    file_lists::Fields record;
+    record.emplace(own_key, own.node + '\0' + own.owner + '\0' + own.root);
+    KADENZA_CO_TRY_VOID(
+        co_await file_lists::write_fields(context.documents, name, std::move(record), context.deadline()));
+  }
+  auto latest = own;
+  for (const auto& [key, field] : fields) {
+    const auto epoch = key.starts_with(prefix) ? file_lists::leading_number(key.substr(prefix.size())) : 0;
+    if (epoch <= latest.epoch || !field.value) continue;
+    latest.epoch = epoch;
+    std::istringstream parts(*field.value);
+    for (std::string* part : {&latest.node, &latest.owner, &latest.root}) std::getline(parts, *part, '\0');
+  }
+  co_return latest;
+}
 
 Task<bool> may_list_again(FolderState& folder, std::string path) {
   const Context& context = folder.context;

@@ -10,6 +10,12 @@
 /// The new reader's scans skip unchanged files, so they would not notice. Runs on the context's strand.
 namespace kadenza::services::folders {
 
+/// A former reader that is cut off overwrites the folder's entry in the list of folders. So each takeover is
+/// also recorded under a key of its own. This records that of `own`, if it is one, and returns the latest.
+core::Task<core::Result<file_lists::ListedFolder>> latest_reader(const Context& context,
+                                                                 file_lists::ListedFolder own,
+                                                                 core::Deadline deadline);
+
 /// Whether a file that has lost its list entry was pruned or moved, and is still held or in the trash. False
 /// if it was erased, or if that cannot be ruled out now. Reads the file.
 core::Task<bool> may_list_again(FolderState& folder, std::string path);

@@ -20,6 +20,7 @@
 #include "services/folders/disc_images.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/hung_paths.hpp"
+#include "services/folders/restore/shared_options.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -243,6 +244,11 @@ class Walker {
     return rules;
   }
 
+  bool is_erased(const std::string& path) const {
+    return request_.erased.contains(path) ||
+           (!request_.erased_hashes.empty() && request_.erased_hashes.contains(erased_path_hash(path)));
+  }
+
   bool is_private(const std::string& real_path) const {
     return std::ranges::any_of(request_.private_directories,
                                [&](const std::string& directory) { return is_below(real_path, directory); });
@@ -264,7 +270,7 @@ class Walker {
                                      : kind == FileKind::kHidden || kind == FileKind::kMetadata;
     if ((hidden && (!request_.hidden || !readable)) || stays_on_host(path, is_directory)) return;
     const bool is_rule = !is_directory && is_ignore_file(entry.name);
-    if ((!is_rule && parent.rules.ignores(path, is_directory)) || request_.erased.contains(path)) {
+    if ((!is_rule && parent.rules.ignores(path, is_directory)) || is_erased(path)) {
       walk_.has_audio = walk_.has_audio || (is_directory && !hidden) || kind == FileKind::kAudio;
       return;
     }

@@ -34,8 +34,9 @@ struct WalkRequest {
   bool full = false;                                  ///< treat every file as changed
   std::function<void(const std::string& directory)> entering = {};
   const std::atomic<bool>* stopping = nullptr;
-  bool hidden = false;  ///< also hidden files and directories, except those that never leave the host
-  PathSet erased = {};  ///< excluded by their exact paths
+  bool hidden = false;         ///< also hidden files and directories, except those that never leave the host
+  PathSet erased = {};         ///< excluded by their exact paths
+  PathSet erased_hashes = {};  ///< likewise, by erased_path_hash()
 };
 
 struct WalkedFile {

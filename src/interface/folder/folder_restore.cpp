@@ -1,0 +1,391 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/folder/folder_restore.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+#include <system_error>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+#include <spawn.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "core/json_getters.hpp"
+#include "core/message_json.hpp"
+#include "interface/folder/folder_view.hpp"
+#include "interface/folder/restore_reporter.hpp"
+#include "interface/folder/restore_selection.hpp"
+#include "interface/i18n.hpp"
+#include "interface/node_socket.hpp"
+#include "interface/secret_input.hpp"
+#include "interface/stopped_node.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+std::string quoted_for_shell(const std::string& word) {
+  std::string quoted = "'";
+  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+std::string folder_command_for(const RestoreOptions& options, const std::string& arguments) {
+  if (is_service_folder(options.data)) return fmt::format("{} folder {}", "sudo kadenza", arguments);
+  return fmt::format("{} folder {} --data {}",
+                     std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza", arguments,
+                     quoted_for_shell(printable(options.data.string())));
+}
+
+/// The packaged service cannot see home directories, and needs kadenza-add-folder to mount one.
+std::string add_command_for(const RestoreOptions& options, const boost::json::value& report) {
+  const auto arguments = quoted_for_shell(text_of(report, "to")) + " --id " + text_of(report, "id");
+  if (is_service_folder(options.data)) return "sudo kadenza-add-folder " + arguments;
+  return folder_command_for(options, "add " + arguments);
+}
+
+void print_omissions(const boost::json::value& report, Console& console) {
+  if (const auto count = core::json_number(report, "skipped"); count > 0)
+    console.out << trf("Deleted files that were skipped: {}.", count) << '\n';
+  if (core::json_number(report, "skipped") >
+      core::json_number(report, "restored") + core::json_number(report, "present"))
+    console.out << tr("That is most of the folder. If they were lost with a disk, run this without "
+                      "--skip-deleted, or with --at and a date before the loss.")
+                << '\n';
+  if (const auto count = core::json_number(report, "left_out"); count > 0)
+    console.out
+        << trf("Other files that were never backed up, because the folder was added without --all-files: {}.",
+               count)
+        << '\n';
+  if (const auto count = core::json_number(report, "originals_left"); count > 0)
+    console.out << trf("Other versions of files whose audio has changed: {}. To write them, run this with "
+                       "--originals --to FOLDER.",
+                       count)
+                << '\n';
+  if (const auto count = core::json_number(report, "unlisted"); count > 0) {
+    console.out << trf("Files whose names were not backed up: {}. They go to “Kadenza recovered”, and may be "
+                       "newer versions of restored files.",
+                       count)
+                << '\n';
+  }
+}
+
+/// The packaged service cannot see home directories. If this fails, the node says that it cannot see the
+/// path.
+void expose_to_service(std::string path) {
+  std::string program = "/usr/sbin/kadenza-add-folder", option = "--expose";
+  const std::array<char*, 4> arguments{program.data(), option.data(), path.data(), nullptr};
+  pid_t child = 0;
+  if (::posix_spawn(&child, program.c_str(), nullptr, nullptr, arguments.data(), environ) == 0)
+    ::waitpid(child, nullptr, 0);
+}
+
+bool share_a_disk(const std::filesystem::path& one, const std::filesystem::path& other) {
+  struct stat first {
+  }, second{};
+  return ::stat(one.c_str(), &first) == 0 && ::stat(other.c_str(), &second) == 0 &&
+         first.st_dev == second.st_dev;
+}
+
+/// The entry of this folder among the `restores` of an answer, or null.
+const boost::json::value& restore_in(const boost::json::value& answer, const std::string& id) {
+  for (const auto& restore : list_of(answer, "restores")) {
+    if (text_of(restore, "id") == id) return restore;
+  }
+  return core::json_or_null(nullptr);
+}
+
+void print_folder_options(const boost::json::value& plan, Console& console) {
+  std::string options;
+  if (core::json_flag(plan, "all_files")) options += " --all-files";
+  if (!core::json_flag(plan, "guess")) options += " --no-guess";
+  if (const auto encoding = text_of(plan, "encoding"); !encoding.empty())
+    options += " --encoding " + encoding;
+  for (const auto& pattern : core::json_texts(plan, "exclude"))
+    options += " --exclude " + quoted_for_shell(printable(pattern));
+  console.out << (options.empty() ? std::string(tr("It had the default options."))
+                                  : trf("Its options:{}", options))
+              << '\n';
+  if (!plan.as_object().contains("exclude"))
+    console.out << tr("Its exclusions are not known. If you put excluded files back, first exclude them "
+                      "again with “kadenza folder add PATH --exclude PATTERN”.")
+                << '\n';
+  print_backup_scope(console, plan);
+}
+
+/// The restore of one folder. `folder` is the answer of `folder.find`.
+class FolderRestore {
+ public:
+  FolderRestore(RestoreOptions options, const boost::json::value& folder,
+                const boost::json::value& restorable, Console& console)
+      : options_(std::move(options)),
+        folder_(folder),
+        restorable_(restorable),
+        console_(console),
+        root_(core::json_text(folder, "path")),
+        to_(options_.to.empty() ? root_ : options_.to),
+        reads_it_(core::json_flag(folder, "local") && to_ == root_) {
+    options_.folder = text_of(folder, "id");
+  }
+
+  /// `is_named`: the user has chosen the folder. Returns the report.
+  core::Result<boost::json::value> run(bool is_named) {
+    KADENZA_TRY_VOID(offer_takeover(is_named));
+    KADENZA_TRY(const auto backup, list_backup(options_));
+    KADENZA_TRY_VOID(check_not_empty(backup));
+    const auto absent = absent_of(backup);
+    if (absent.files == 0) KADENZA_TRY_VOID(check_namesakes());
+    if (!options_.dry_run) KADENZA_TRY_VOID(check_space(absent));
+    KADENZA_TRY(const auto target, RestoreTarget::open(to_, !options_.dry_run));
+    RestoreReporter reporter(options_, absent.bytes);
+    const bool is_tracked = is_known_to_node();
+    if (is_tracked) {
+      if (reads_it_ && is_service_folder(options_.data)) expose_to_service(to_);
+      begin_["folder"] = options_.folder;
+      begin_["to"] = valid_utf8(to_);
+      KADENZA_TRY_VOID(ask_node(options_.data, "restore.begin", begin_));
+      reporter.flush();
+    }
+    const EntryDone report_entry = [&](const boost::json::value& entry, bool written) {
+      if (is_tracked) reporter.add(entry, written);
+    };
+    auto ran = restore_entries(options_, target, backup, report_entry, console_);
+    // So that status no longer shows a running restore.
+    if (!ran && is_tracked && is_whole_folder())
+      (void)ask_node(options_.data, "restore.finish", {{"folder", options_.folder}});
+    KADENZA_TRY(auto report, std::move(ran));
+    report["id"] = options_.folder;
+    report["to"] = valid_utf8(to_);
+    report["dry_run"] = options_.dry_run;
+    if (!core::json_flag(folder_, "complete")) report["complete"] = false;
+    if (is_tracked) {
+      reporter.flush();
+      KADENZA_TRY(const auto state,
+                  ask_node(options_.data, "restore.finish",
+                           {{"folder", options_.folder},
+                            {"conflicts", options_.at ? 0 : core::json_number(report, "conflicts")},
+                            {"settled", !core::json_flag(report, "retry")}}));
+      if (const auto& left = restore_in(state, options_.folder); reads_it_ && !left.is_null())
+        report["unfinished"] = left;
+    }
+    return boost::json::value(std::move(report));
+  }
+
+  void print_next_step(const boost::json::value& report) const {
+    auto& out = console_.out;
+    if (options_.at && options_.to.empty() && core::json_number(report, "failed") > 0)
+      out << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.")
+          << '\n';
+    if (const auto* unfinished = report.as_object().if_contains("unfinished")) {
+      out << printable(translated(core::message_in(*unfinished))) << '\n';
+    } else if (options_.dry_run || options_.originals || !options_.within.empty()) {
+      return;
+    } else if (reads_it_) {
+      out << trf("The node reads {} in place. “kadenza folder status” shows its scan and backup.",
+                 printable(to_))
+          << '\n';
+    } else if (!core::json_flag(folder_, "local")) {
+      const auto is_there = [this](const auto& own) { return core::json_text(own, "path") == to_; };
+      const bool is_taken = is_lost_ && std::ranges::any_of(list_of(restorable_, "folders"), is_there);
+      out << trf("To read it in place on this node, run: {}",
+                 is_taken ? restore_command(options_.folder) + " --yes" : add_command_for(options_, report))
+          << '\n';
+    } else if (!options_.at) {
+      out << trf("To read it instead of {}, run: {}", printable(root_),
+                 folder_command_for(options_, "remove " + options_.folder) + " && " +
+                     add_command_for(options_, report))
+          << '\n';
+    }
+  }
+
+ private:
+  struct Absent {
+    std::uint64_t files = 0, bytes = 0;
+    std::uint64_t spare_bytes = 0;  ///< which the node frees as the files come back
+  };
+
+  std::string restore_command(const std::string& id) const {
+    return folder_command_for(options_, "restore " + id);
+  }
+  bool is_whole_folder() const { return !options_.at && !options_.originals && options_.within.empty(); }
+
+  /// Whether the restore concerns the node's scans or repair. An older node cannot be told.
+  bool is_known_to_node() const {
+    return restorable_.as_object().contains("restores") && !options_.dry_run &&
+           (reads_it_ || (is_whole_folder() && !core::json_flag(folder_, "local")));
+  }
+
+  /// Any member can write a folder's path and options, so the operator sees them before the node reads it.
+  core::Result<void> offer_takeover(bool is_named) {
+    if (reads_it_ || to_ != root_ || !is_known_to_node()) return {};
+    KADENZA_TRY(const auto plan, ask_node(options_.data, "restore.plan", {{"folder", options_.folder}}));
+    is_lost_ = core::json_flag(plan, "lost");
+    const bool is_inherited = !restore_in(restorable_, options_.folder).is_null();
+    const bool may_ask = !options_.json && ::isatty(STDIN_FILENO) != 0;
+    // A script that names the folder gets only its files.
+    if (!is_lost_ || (!options_.confirmed && !may_ask && (is_named || !is_inherited))) return {};
+    if (!options_.json) {
+      console_.out << trf("The node {} read {} ({}) for the account {}.", text_of(folder_, "node"),
+                          printable(root_),
+                          format_bytes(static_cast<double>(core::json_number(folder_, "bytes"))),
+                          text_of(folder_, "owner"))
+                   << '\n';
+      print_folder_options(plan, console_);
+    }
+    reads_it_ =
+        options_.confirmed ||
+        (may_ask && confirms(console_, tr("Restore it there, and read it on this node from now on? [y/N] ")));
+    if (!reads_it_)
+      return core::fail(
+          core::Errc::kConflict,
+          tr("Nothing was restored. Confirm at a terminal, add --yes, or choose another place with --to."));
+    begin_ = {{"take_over", true}, {"all_files", core::json_flag(plan, "all_files")}};
+    return {};
+  }
+
+  core::Result<void> check_not_empty(const BackupEntries& backup) const {
+    if (!backup.files.empty() || backup.skipped > 0 || !backup.complete || options_.originals) return {};
+    if (!options_.within.empty()) {
+      return core::fail(core::Errc::kNotFound,
+                        trf("The backup has nothing at {}. “kadenza folder status --files” lists its paths. "
+                            "For one that was renamed or pruned, give an earlier date with --at.",
+                            printable(root_ + '/' + options_.within)));
+    }
+    if (options_.at)
+      return core::fail(core::Errc::kNotFound,
+                        tr("The backup has no files of that date. Give one after the folder's first scan."));
+    if (!core::json_flag(folder_, "local")) return {};
+    return core::fail(core::Errc::kNotFound, trf("This node's folder {} has no known files. To restore a "
+                                                 "lost folder, give its id from “kadenza folder list”.",
+                                                 printable(root_)));
+  }
+
+  /// A new machine with another name may read the lost folder's path already. But friends use the same paths
+  /// too, so the user decides.
+  core::Result<void> check_namesakes() const {
+    if (!core::json_flag(folder_, "local") || !is_whole_folder() ||
+        !restore_in(restorable_, options_.folder).is_null())
+      return {};
+    for (const auto& other : list_of(restorable_, "others")) {
+      if (core::json_text(other, "path") != root_) continue;
+      const auto plan = ask_node(options_.data, "restore.plan", {{"folder", text_of(other, "id")}});
+      if (!plan || !core::json_flag(*plan, "lost")) continue;
+      return core::fail(core::Errc::kConflict,
+                        trf("This node's folder {} lacks no file, but the node {} had another folder at that "
+                            "path. If that was your machine, run: {}",
+                            printable(root_), text_of(other, "node"), restore_command(text_of(other, "id"))));
+    }
+    return {};
+  }
+
+  Absent absent_of(const BackupEntries& backup) const {
+    Absent absent;
+    for (const auto& entry : backup.files) {
+      const auto file = restored_file(entry);
+      if (core::json_flag(entry, "spare_copy")) absent.spare_bytes += file.size;
+      std::error_code ignored;
+      if (std::filesystem::exists(to_ + '/' + file.path, ignored)) continue;
+      ++absent.files;
+      if (!entry.as_object().contains("unavailable")) absent.bytes += file.size;
+    }
+    return absent;
+  }
+
+  core::Result<void> check_space(const Absent& absent) const {
+    std::error_code error;
+    auto place = std::filesystem::path(to_) / options_.within;
+    while (place.has_relative_path() && !std::filesystem::is_directory(place, error))
+      place = place.parent_path();
+    const auto space = std::filesystem::space(place, error);
+    if (error || space.capacity == 0) return {};  // some network file systems do not tell
+    const auto spare =
+        share_a_disk(place, options_.data / "blobs") ? std::min(absent.spare_bytes, absent.bytes) : 0;
+    const auto in_place =
+        std::min(absent.bytes, absent.bytes - spare + RestoreReporter::batch_bytes(absent.bytes));
+    const auto needed = reads_it_ ? in_place : absent.bytes;
+    if (needed <= space.available) return {};
+    auto text =
+        trf("Nothing was restored: the files need {}, and {} are free in {}. Mount the music disk, free some "
+            "space, choose another disk with --to, or name one directory at a time.",
+            format_bytes(static_cast<double>(needed)), format_bytes(static_cast<double>(space.available)),
+            printable(place.string()));
+    if (is_lost_ && in_place <= space.available)
+      text.append(" ").append(
+          tr("With --yes they fit, because the node then reads them in place of its own copies."));
+    return core::fail(core::Errc::kNoSpace, std::move(text));
+  }
+
+  RestoreOptions options_;
+  const boost::json::value& folder_;
+  const boost::json::value& restorable_;
+  Console& console_;
+  const std::string root_, to_;
+  bool reads_it_;              ///< the node reads the folder at `to_`, or will
+  bool is_lost_ = false;       ///< the node could take it over
+  boost::json::object begin_;  ///< the parameters of `restore.begin`
+};
+
+ExitCode cancel_folder_restore(const RestoreOptions& options, const boost::json::value& restorable,
+                               Console& console) {
+  auto id = options.folder;
+  // An inherited folder may have been forgotten since.
+  if (restore_in(restorable, id).is_null()) {
+    const auto folder = ask_node(options.data, "folder.find", {{"folder", id}});
+    if (!folder) return failed(console, folder.error(), options.json);
+    id = text_of(*folder, "id");
+  }
+  const auto answer = ask_node(options.data, "restore.cancel", {{"folder", id}});
+  if (!answer) return failed(console, answer.error(), options.json);
+  console.out << (options.json ? boost::json::serialize(*answer)
+                               : tr("The restore is cancelled, and the backup is unchanged. Keep the old "
+                                    "disk if “kadenza folder status” shows files without a copy."))
+              << '\n';
+  return ExitCode::kOk;
+}
+
+ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::value& restorable,
+                            bool is_named, Console& console) {
+  const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
+  if (!folder) return failed(console, folder.error(), options.json);
+  FolderRestore restore(options, *folder, restorable, console);
+  const auto report = restore.run(is_named);
+  if (!report) return failed(console, report.error(), options.json);
+  if (options.json) {
+    console.out << boost::json::serialize(*report) << '\n';
+  } else {
+    print_restore_report(*report, console);
+    print_omissions(*report, console);
+    restore.print_next_step(*report);
+  }
+  if (!core::json_flag(*report, "complete")) {
+    console.err << tr("Too few nodes are online to be sure that these are all files. Run this again later.")
+                << '\n';
+    return ExitCode::kFailed;
+  }
+  const bool lacks_files =
+      report->as_object().contains("unfinished") && options.within.empty() && !options.at;
+  return lacks_files || core::json_number(*report, "failed") + core::json_number(*report, "unlisted") > 0
+             ? ExitCode::kFailed
+             : ExitCode::kOk;
+}
+
+}  // namespace
+
+ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
+  const auto restorable = restorable_folders(options);
+  if (!restorable) return failed(console, restorable.error(), options.json);
+  auto result = ExitCode::kOk;
+  for (const RestoreOptions& one : select_restores(options, *restorable)) {
+    const auto code = options.cancel ? cancel_folder_restore(one, *restorable, console)
+                                     : restore_one_folder(one, *restorable, !options.folder.empty(), console);
+    if (code != ExitCode::kOk) result = code;
+  }
+  return result;
+}
+
+}  // namespace kadenza::interface

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "core/ids.hpp"
+
+namespace kadenza::services::folders {
+
+/// The files that repair does not copy to this node, because a restore will write them to a library folder.
+/// Thread-safe.
+class DeferredFiles {
+ public:
+  /// The first 64 bits of the hash, by which repair knows a file.
+  static std::uint64_t key_of(const core::Digest& hash) {
+    std::uint64_t key = 0;
+    for (std::size_t i = 0; i < sizeof key; ++i) key = key << 8U | hash.bytes[i];
+    return key;
+  }
+
+  /// For the time until the file lists have been read.
+  void defer_all() {
+    const std::scoped_lock lock(mutex_);
+    keys_.reset();
+  }
+  void defer_only(std::vector<std::uint64_t> keys) {
+    std::ranges::sort(keys);
+    const std::scoped_lock lock(mutex_);
+    keys_ = std::move(keys);
+  }
+  bool contains(std::uint64_t key) const {
+    const std::scoped_lock lock(mutex_);
+    return !keys_ || std::ranges::binary_search(*keys_, key);
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::optional<std::vector<std::uint64_t>> keys_{std::in_place};  ///< none: every file
+};
+
+}  // namespace kadenza::services::folders
