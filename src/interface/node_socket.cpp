@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/node_socket.hpp"
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <string>
@@ -65,6 +66,19 @@ bool send_all(int socket, std::string_view text) {
     text.remove_prefix(static_cast<std::size_t>(sent));
   }
   return true;
+}
+
+/// The file travels with a space before the request.
+bool send_descriptor(int socket, int file) {
+  char space = ' ';
+  iovec data{&space, 1};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof file)> control{};
+  const cmsghdr header{.cmsg_len = CMSG_LEN(sizeof file), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
+  std::memcpy(control.data(), &header, sizeof header);
+  std::memcpy(control.data() + CMSG_LEN(0), &file, sizeof file);
+  const msghdr message{
+      .msg_iov = &data, .msg_iovlen = 1, .msg_control = control.data(), .msg_controllen = control.size()};
+  return ::sendmsg(socket, &message, MSG_NOSIGNAL) == 1;
 }
 
 /// Up to the end of the line; empty when there is none. `rest` gets what was read beyond it.
@@ -132,6 +146,15 @@ core::Result<json::value> ask_node(const std::filesystem::path& data, std::strin
       !receive_payload(socket.get(), payload, static_cast<std::size_t>(size->get_int64())))
     return fail(Errc::kUnavailable, tr("The node stopped before it responded."));
   return answer;
+}
+
+core::Result<json::value> pass_to_node(const std::filesystem::path& data, std::string_view method, int file) {
+  KADENZA_TRY(const core::UniqueFd socket, connect_to(data));
+  const json::value request{{"version", kVersion}, {"method", method}};
+  if (!send_descriptor(socket.get(), file) || !send_all(socket.get(), json::serialize(request) + "\n"))
+    return fail(Errc::kUnavailable, tr("The node stopped before it responded."));
+  std::vector<std::uint8_t> none;
+  return parse_control_answer(receive_line(socket.get(), none));
 }
 
 std::string text_of(const json::value& answer, std::string_view key) {

@@ -24,6 +24,9 @@ core::Result<boost::json::value> ask_node(const std::filesystem::path& data, std
 /// The same for a method whose answer is followed by raw bytes.
 core::Result<boost::json::value> ask_node(const std::filesystem::path& data, std::string_view method,
                                           boost::json::object params, std::vector<std::uint8_t>& payload);
+/// The same for a method that reads an open file, which the node may not be allowed to open itself.
+core::Result<boost::json::value> pass_to_node(const std::filesystem::path& data, std::string_view method,
+                                              int file);
 
 /// A text of an answer, fit for a terminal; empty when it is not there.
 std::string text_of(const boost::json::value& answer, std::string_view key);

@@ -133,6 +133,12 @@ def smart_playlists():
     yield b'{"all":[{"inPlaylist":{"path":"../a.m3u"}}],"sort":"random","limitPercent":5,"offset":1,"refreshDelay":"1h30m"}'
 
 
+def deltas():
+    yield b"rs\x02\x36" + b"\x03new" + b"\x4a" + struct.pack(">HH", 100, 5000) + b"\x00"
+    yield b"rs\x02\x36" + b"\x54" + struct.pack(">QQ", 0, 10) + b"\x44" + struct.pack(">Q", 1) + b"x\x00"
+    yield b"rs\x01\x47" + struct.pack(">II", 4096, 6) + bytes(range(30))
+
+
 def domain_texts():
     yield b'{"name":"a.duckdns.org","provider":"duckdns","token":"t","provider_url":"https://a","propagation_seconds":1}'
     yield b'[{"subname":"","records":["11.0.0.1"]}]'
@@ -143,7 +149,7 @@ def domain_texts():
 
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
-         "smart_nsp_fuzz": smart_playlists,
+         "smart_nsp_fuzz": smart_playlists, "transfer_delta_fuzz": deltas,
          "domain_parsers_fuzz": domain_texts, "import_readers_fuzz": imports,
          "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 

@@ -242,6 +242,7 @@ class Way:
         self.cut_from = set()  # RPC ports of nodes whose packets do not pass, either way
         self.bytes_per_second = None  # of what the node sends over TCP, all connections together
         self.throttled_bytes = 0
+        self.relayed_bytes = 0  # over TCP, in both directions
         self.loop = asyncio.new_event_loop()
         self._opened = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
@@ -287,6 +288,7 @@ class Way:
                     self.throttled_bytes += len(piece)
                     self._next_send = max(self._next_send, self.loop.time()) + len(piece) / self.bytes_per_second
                     await asyncio.sleep(self._next_send - self.loop.time())
+                self.relayed_bytes += len(piece)
                 writer.write(piece)
                 await writer.drain()
         writer.transport.abort() if reader.exception() else writer.close()

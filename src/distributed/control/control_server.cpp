@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cerrno>
+#include <cstring>
 #include <map>
 #include <system_error>
 #include <utility>
@@ -18,6 +19,7 @@
 #include <boost/json/serialize.hpp>
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 
 #include "core/await_on.hpp"
@@ -51,6 +53,24 @@ stream_protocol::endpoint endpoint_in(const core::UniqueFd& folder) {
 
 core::UniqueFd open_folder(const std::filesystem::path& path) {
   return core::UniqueFd(::open(path.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+}
+
+/// Reads a request's first byte into `line`, and returns the open file that came with it, if any.
+core::UniqueFd receive_file(int socket, std::string& line) {
+  char first = 0;
+  int file = -1;
+  iovec data{&first, 1};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof file)> control{};
+  // Without the padding there is room for one descriptor, and the kernel closes any others.
+  msghdr message{.msg_iov = &data,
+                 .msg_iovlen = 1,
+                 .msg_control = control.data(),
+                 .msg_controllen = CMSG_LEN(sizeof file)};
+  if (::recvmsg(socket, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) != 1) return {};
+  line.push_back(first);
+  if (const cmsghdr* header = CMSG_FIRSTHDR(&message); header != nullptr && header->cmsg_type == SCM_RIGHTS)
+    std::memcpy(&file, CMSG_DATA(header), sizeof file);
+  return core::UniqueFd(file);
 }
 
 Result<json::value> to_request(std::string_view line, std::string& method, json::object& params) {
@@ -114,7 +134,7 @@ struct ControlServer::State : std::enable_shared_from_this<State> {
   Result<void> listen(const std::filesystem::path& folder);
   Task<void> accept();
   Task<void> converse(stream_protocol::socket accepted);
-  Task<Result<json::value>> answer(std::string_view line);
+  Task<Result<json::value>> answer(std::string_view line, const core::UniqueFd& file);
   Task<Result<json::value>> call(std::string method, json::object params);
   Task<void> stop();
 
@@ -175,7 +195,10 @@ Task<void> ControlServer::State::converse(stream_protocol::socket accepted) {
     const auto alive = weak.lock();
     if (!cancelled && alive) alive->cancel();
   });
+  const auto [timed_out] = co_await socket->async_wait(stream_protocol::socket::wait_read, core::kAwaitTuple);
+  if (timed_out) co_return;
   std::string line;
+  const core::UniqueFd file = receive_file(socket->native_handle(), line);
   const auto [error, length] = co_await asio::async_read_until(
       *socket, asio::dynamic_buffer(line, kRequestBytesMax), '\n', core::kAwaitTuple);
   patience.cancel();
@@ -185,7 +208,7 @@ Task<void> ControlServer::State::converse(stream_protocol::socket accepted) {
   } else if (error) {
     co_return;
   } else {
-    result = co_await answer(std::string_view(line).substr(0, length - 1));
+    result = co_await answer(std::string_view(line).substr(0, length - 1), file);
   }
   const json::string payload = take_payload(result);
   const std::string reply = json::serialize(to_answer(std::move(result))) + '\n';
@@ -194,10 +217,12 @@ Task<void> ControlServer::State::converse(stream_protocol::socket accepted) {
   co_await asio::async_write(*socket, buffers, core::kAwaitTuple);
 }
 
-Task<Result<json::value>> ControlServer::State::answer(std::string_view line) {
+Task<Result<json::value>> ControlServer::State::answer(std::string_view line, const core::UniqueFd& file) {
   std::string method;
   json::object params;
   KADENZA_CO_TRY(json::value request, to_request(line, method, params));
+  params.erase("descriptor");
+  if (file) params["descriptor"] = file.get();
   co_return co_await call(std::move(method), std::move(params));
 }
 

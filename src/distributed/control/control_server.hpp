@@ -34,7 +34,8 @@ class ControlServer {
   ControlServer& operator=(const ControlServer&) = delete;
   ~ControlServer();
 
-  /// Before start(). An exception of a handler becomes kInternal.
+  /// Before start(). An exception of a handler becomes kInternal. A file that the client has passed is open
+  /// as the parameter "descriptor" until the handler ends.
   void add(std::string method, Handler handler);
 
   /// Runs a method for a caller inside the node. After start(); thread-safe.

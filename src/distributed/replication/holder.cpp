@@ -4,19 +4,21 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/asio/experimental/awaitable_operators.hpp>
+#include <boost/asio/multiple_exceptions.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
 #include "core/planted_bugs.hpp"
 #include "distributed/catalogue/limits.hpp"
+#include "distributed/messages/packed.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/placement/directory.hpp"
 #include "distributed/replication/methods.hpp"
 #include "distributed/replication/puller.hpp"
 #include "distributed/streaming/demand.hpp"
 #include "distributed/streaming/song_cache.hpp"
+#include "distributed/transfer/delta.hpp"
 #include "services/blobs/blob_store.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/whole_copy.hpp"
@@ -99,6 +101,7 @@ v1::CoverReply cover_reply(const core::Image& image, const v1::CoverRequest& req
   v1::CoverReply reply;
   reply.set_content_type(image.content_type);
   reply.set_image(std::string(reinterpret_cast<const char*>(image.bytes.data()) + offset, length));
+  reply.set_size(size);
   reply.set_more(offset + length < size);
   return reply;
 }
@@ -114,13 +117,9 @@ core::Task<Result<HeldSong>> pull_and_commit(Puller& puller, Transfer& transfer,
                                              const core::SongRecord& record,
                                              const std::vector<kademlia::Contact>& sources,
                                              OnConflict on_conflict) {
-  using boost::asio::experimental::awaitable_operators::operator&&;
-  auto both = puller.cover(sources) && puller.audio(sources);
-  auto [cover, audio] = co_await std::move(both);
-  if (!audio) co_return std::unexpected(std::move(audio).error());
-  if (!cover) co_return std::unexpected(std::move(cover).error());
+  KADENZA_CO_TRY(auto cover, co_await puller.pull(sources));
   transfer.writable = false;
-  co_return co_await transfer.file->commit(record, std::move(*cover), on_conflict, core::Deadline::max());
+  co_return co_await transfer.file->commit(record, std::move(cover), on_conflict, core::Deadline::max());
 }
 
 }  // namespace
@@ -152,6 +151,25 @@ class Holder::Storing {
   bool mine_ = false;
 };
 
+template <class Request, class Reply>
+core::Task<Result<Reply>> Holder::limited(core::Task<Result<Reply>> (Holder::*serve)(Request),
+                                          Request request) {
+  const bool background = request.background();
+  const bool urgent =
+      background && (request.urgent() || (parts_.directory && parts_.directory->is_leaving()));
+  auto serving = (this->*serve)(std::move(request));
+  if (!background) co_return co_await std::move(serving);
+  const auto traffic = urgent ? Traffic::kUrgent : Traffic::kBackground;
+  KADENZA_CO_TRY_VOID(uplink_.check(traffic));
+  KADENZA_CO_TRY(auto reply, co_await std::move(serving));
+  KADENZA_CO_TRY(const auto turn, uplink_.reserve(reply.ByteSizeLong()));
+  if (turn > parts_.clock.now()) {
+    co_await parts_.timers.sleep_until(turn);
+    KADENZA_CO_TRY_VOID(uplink_.check(traffic));
+  }
+  co_return reply;
+}
+
 void Holder::add_methods(peers::Handlers& handlers) {
   using peers::Caller;
   handlers.add<v1::ClaimRequest>([this](Caller, v1::ClaimRequest r) { return serve_claim(std::move(r)); });
@@ -160,8 +178,15 @@ void Holder::add_methods(peers::Handlers& handlers) {
   handlers.add<v1::ProgressRequest>(
       [this](Caller, v1::ProgressRequest r) { return serve_progress(std::move(r)); });
   handlers.add<v1::ReceiveRequest>([](Caller, v1::ReceiveRequest r) { return serve_receive(std::move(r)); });
-  handlers.add<v1::ReadRequest>([this](Caller, v1::ReadRequest r) { return serve_read(std::move(r)); });
-  handlers.add<v1::CoverRequest>([this](Caller, v1::CoverRequest r) { return serve_cover(std::move(r)); });
+  handlers.add<v1::ReadRequest>([this](Caller, v1::ReadRequest r) {
+    // Proof of a copy is never paused, so that the copy still counts.
+    if (r.verify_chunks() > 0 && r.length() == 1) return serve_read(std::move(r));
+    return limited(&Holder::serve_read, std::move(r));
+  });
+  handlers.add<v1::DeltaRequest>(
+      [this](Caller, v1::DeltaRequest r) { return limited(&Holder::serve_delta, std::move(r)); });
+  handlers.add<v1::CoverRequest>(
+      [this](Caller, v1::CoverRequest r) { return limited(&Holder::serve_cover, std::move(r)); });
   handlers.add<v1::FactsRequest>([this](Caller, v1::FactsRequest r) { return serve_facts(std::move(r)); });
 }
 
@@ -219,22 +244,25 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
     KADENZA_CO_TRY_VOID(co_await wait_for_another(std::min(deadline, give_up)));
   }
   if (admit_) KADENZA_CO_TRY_VOID(co_await admit_(song, on_conflict));
-  auto stored = co_await copy(record, std::move(sources), on_conflict, deadline, through);
+  // Nobody waits for a new version of a file in a library folder.
+  const auto traffic =
+      on_conflict == OnConflict::kMerge && song.source ? Traffic::kBackground : through.traffic();
+  auto stored = co_await copy(record, std::move(sources), on_conflict, deadline, through, traffic);
   if (stored) claims_.release(song.id, upload_of(song));
   co_return stored;
 }
 
 core::Task<Result<HeldSong>> Holder::store(const Offer& offer, core::SongRecord record,
-                                           core::Deadline deadline) {
+                                           core::Deadline deadline, OnConflict on_conflict) {
   // A folder's file is dated by this node's clock, or by a row that the catalogue has accepted.
-  const auto date_rule = offer.bytes->is_reference() ? OnConflict::kMerge : OnConflict::kKeep;
+  const auto date_rule = offer.bytes->is_reference() ? OnConflict::kMerge : on_conflict;
   KADENZA_CO_TRY_VOID(check_date(record.song, date_rule));
   Storing storing(*this, record.song.id);
   while (storing.begin(SIZE_MAX) != Storing::Begin::kMine) {
     KADENZA_CO_TRY_VOID(co_await wait_for_another(deadline));
   }
-  if (admit_) KADENZA_CO_TRY_VOID(co_await admit_(record.song, OnConflict::kKeep));
-  auto stored = co_await offer.bytes->commit(record, offer.cover, OnConflict::kKeep, deadline);
+  if (admit_) KADENZA_CO_TRY_VOID(co_await admit_(record.song, on_conflict));
+  auto stored = co_await offer.bytes->commit(record, offer.cover, on_conflict, deadline);
   if (stored) claims_.release(record.song.id, upload_of(record.song));
   co_return stored;
 }
@@ -256,21 +284,24 @@ core::Task<Result<void>> Holder::wait_for_another(core::Deadline deadline) {
 }
 
 core::Task<Result<void>> Holder::mend(core::SongRecord record, std::vector<kademlia::Contact> sources,
-                                      core::Deadline deadline, RemoteReplicas& through) {
-  const auto copied = co_await copy(record, std::move(sources), OnConflict::kKeep, deadline, through);
+                                      core::Deadline deadline, RemoteReplicas& through, Traffic traffic) {
+  const auto copied =
+      co_await copy(record, std::move(sources), OnConflict::kKeep, deadline, through, traffic);
   if (!copied) co_return std::unexpected(copied.error());
   co_return Result<void>();
 }
 
 core::Task<Result<HeldSong>> Holder::copy(const core::SongRecord& record,
                                           std::vector<kademlia::Contact> sources, OnConflict on_conflict,
-                                          core::Deadline deadline, RemoteReplicas& through) {
+                                          core::Deadline deadline, RemoteReplicas& through, Traffic traffic) {
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto transfer = transfers_.begin(record.song.audio);
   if (!transfer->file) {
     KADENZA_CO_TRY(transfer->file, co_await allocate(record.song, deadline));
   }
-  Puller puller(through, parts_.clock, parts_.timers, record, *transfer);
+  const Puller::Parts means{through,      parts_.store,  parts_.rows,     transfers_,
+                            parts_.clock, parts_.timers, parts_.blocking, traffic};
+  Puller puller(means, record, *transfer);
   try {
     auto stored = co_await pull_and_commit(puller, *transfer, record, sources, on_conflict);
     if (!stored) transfers_.suspend(transfer, executor);
@@ -353,7 +384,8 @@ core::Task<Result<void>> Holder::make_whole(core::SongRecord record, std::vector
   const bool whole =
       co_await services::library::has_whole_copy(parts_.store, record.song, parts_.clock, deadline);
   if (whole) co_return Result<void>();
-  co_return co_await mend(std::move(record), std::move(sources), deadline, parts_.replicas);
+  co_return co_await mend(std::move(record), std::move(sources), deadline, parts_.replicas,
+                          Traffic::kForeground);
 }
 
 core::Task<Result<v1::ProgressReply>> Holder::serve_progress(v1::ProgressRequest request) {
@@ -428,6 +460,32 @@ core::Task<Result<std::vector<std::uint8_t>>> Holder::read_cached(core::SongId i
   }
   auto work = [file = song->file(), range] { return services::blobs::read_range(file->get(), range); };
   co_return co_await core::run_on(parts_.blocking, std::move(work));
+}
+
+core::Task<Result<v1::DeltaReply>> Holder::serve_delta(v1::DeltaRequest request) {
+  KADENZA_CO_TRY(const auto id, messages::id_from<core::SongId>(request.song()));
+  KADENZA_CO_TRY(const auto audio, messages::id_from<core::Digest>(request.audio()));
+  if (request.length() == 0 || request.length() > transfer::kSegmentBytesMax || request.limit() == 0 ||
+      request.limit() > peers::kPieceBytes) {
+    co_return core::fail(Errc::kInvalidArgument,
+                         fmt::format("a delta must cover 1 to {} bytes, with a limit of 1 to {}",
+                                     transfer::kSegmentBytesMax, peers::kPieceBytes));
+  }
+  const core::ByteRange range{request.offset(), request.length()};
+  const auto offer = parts_.offers.find(audio);
+  const auto record = co_await parts_.store.record(id);
+  const bool held = record && (*record)->song.audio == audio;
+  auto reading = offer  ? offer->bytes->read(range)
+                 : held ? parts_.store.read(id, range)
+                        : parts_.store.read_file(audio, range);
+  KADENZA_CO_TRY(const auto segment, co_await std::move(reading));
+  auto work = [&] {
+    return transfer::make_delta(messages::bytes_in(request.signature()), segment, request.limit());
+  };
+  KADENZA_CO_TRY(const auto delta, co_await core::run_on(parts_.blocking, work));
+  v1::DeltaReply reply;
+  reply.set_delta(text_of(delta));
+  co_return reply;
 }
 
 core::Task<Result<v1::CoverReply>> Holder::serve_cover(v1::CoverRequest request) {

@@ -22,6 +22,7 @@
 #include "distributed/replication/remote_replicas.hpp"
 #include "distributed/replication/served_time.hpp"
 #include "distributed/replication/transfers.hpp"
+#include "distributed/transfer/uplink.hpp"
 #include "services/library/song_store.hpp"
 
 namespace kadenza::v1 {
@@ -29,6 +30,8 @@ class ClaimReply;
 class ClaimRequest;
 class CoverReply;
 class CoverRequest;
+class DeltaReply;
+class DeltaRequest;
 class FactsReply;
 class FactsRequest;
 class ProgressReply;
@@ -39,6 +42,9 @@ class StoreReply;
 class StoreRequest;
 }  // namespace kadenza::v1
 
+namespace kadenza::services::library {
+class RowStore;
+}
 namespace kadenza::distributed::placement {
 class Directory;
 }
@@ -73,7 +79,8 @@ class Holder {
     streaming::SongCache* cache = nullptr;  ///< what it has can be read, too
     /// Knows where a source is that does not know its own address; none: such sources are not usable.
     const placement::Directory* directory = nullptr;
-    streaming::Demand* demand = nullptr;  ///< hears of every read by a listener
+    streaming::Demand* demand = nullptr;          ///< hears of every read by a listener
+    services::library::RowStore* rows = nullptr;  ///< finds more bases for deltas
   };
   explicit Holder(Parts parts)
       : parts_(std::move(parts)),
@@ -111,19 +118,21 @@ class Holder {
                                                               RemoteReplicas& through);
 
   /// Becomes a holder of what this node received itself, once no other call is storing the song.
-  core::Task<core::Result<services::library::HeldSong>> store(const Offer& offer, core::SongRecord record,
-                                                              core::Deadline deadline);
+  core::Task<core::Result<services::library::HeldSong>> store(
+      const Offer& offer, core::SongRecord record, core::Deadline deadline,
+      services::library::OnConflict on_conflict = services::library::OnConflict::kKeep);
 
   /// As SongStore::adopt(), if the record is admitted.
   core::Task<bool> adopt(core::SongRecord record);
 
   /// Copies a song that this node holds once more, because the disk lost bytes of it; what is right stays.
   core::Task<core::Result<void>> mend(core::SongRecord record, std::vector<kademlia::Contact> sources,
-                                      core::Deadline deadline, RemoteReplicas& through);
+                                      core::Deadline deadline, RemoteReplicas& through, Traffic traffic);
 
   /// For how long other nodes have been reading here what somebody listens to or uploads, all in all.
   core::Duration served() const { return served_.total(); }
   std::size_t stores_under_way() const;
+  transfer::Uplink& uplink() noexcept { return uplink_; }
 
  private:
   class Storing;
@@ -132,16 +141,21 @@ class Holder {
   core::Task<core::Result<services::library::HeldSong>> copy(const core::SongRecord& record,
                                                              std::vector<kademlia::Contact> sources,
                                                              services::library::OnConflict on_conflict,
-                                                             core::Deadline deadline,
-                                                             RemoteReplicas& through);
+                                                             core::Deadline deadline, RemoteReplicas& through,
+                                                             Traffic traffic);
   core::Task<core::Result<std::unique_ptr<services::library::IncomingSong>>> allocate(
       const core::Song& song, core::Deadline deadline);
   core::Task<core::Result<void>> make_whole(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                             core::Deadline deadline);
+  /// Serves a request within the limits of the uplink.
+  template <class Request, class Reply>
+  core::Task<core::Result<Reply>> limited(core::Task<core::Result<Reply>> (Holder::*serve)(Request),
+                                          Request request);
   core::Task<core::Result<v1::ClaimReply>> serve_claim(v1::ClaimRequest request);
   core::Task<core::Result<v1::StoreReply>> serve_store(peers::Caller caller, v1::StoreRequest request);
   core::Task<core::Result<v1::ProgressReply>> serve_progress(v1::ProgressRequest request);
   core::Task<core::Result<v1::ReadReply>> serve_read(v1::ReadRequest request);
+  core::Task<core::Result<v1::DeltaReply>> serve_delta(v1::DeltaRequest request);
   core::Task<core::Result<v1::CoverReply>> serve_cover(v1::CoverRequest request);
   core::Task<core::Result<v1::FactsReply>> serve_facts(v1::FactsRequest request);
   core::Task<core::Result<std::vector<std::uint8_t>>> read_cached(core::SongId id, core::ByteRange range,
@@ -152,6 +166,7 @@ class Holder {
   Claims claims_;
   ServedTime served_;
   Transfers transfers_;
+  transfer::Uplink uplink_{parts_.clock};
   mutable std::mutex mutex_;  // guards the one below
   std::set<core::SongId> storing_;
 };

@@ -7,12 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include <boost/asio/strand.hpp>
-
 #include "core/amendments.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
-#include "core/spawn.hpp"
 #include "distributed/replication/replicator.hpp"
 #include "services/library/file_references.hpp"
 
@@ -98,15 +95,16 @@ Task<bool> Replicator::try_to_mark_missing(core::Song song, core::Deadline deadl
 Task<void> Replicator::note_copy_lost(core::Song row, core::Deadline deadline) {
   const bool settled = co_await try_to_mark_missing(row, deadline);
   if (settled) co_return;
-  auto retry = [replicator = shared_from_this(), song = std::move(row)]() -> Task<void> {
-    const auto& parts = replicator->parts_;
-    for (bool done = false; !done;) {
-      co_await parts.timers.sleep_until(parts.clock.now() + kFolderRetryPause);
-      if (replicator->live_nodes() >= parts.enrolled())
-        done = co_await replicator->try_to_mark_missing(song, parts.clock.now() + kFolderRetryPause);
-    }
-  };
-  core::spawn(boost::asio::make_strand(parts_.executor), std::move(retry));
+  lost_copies_.add(shared_from_this(), {row.id, services::catalogue::short_hash(row.audio)},
+                   kFolderRetryPause);
+}
+
+Task<RowQueue::Retry> Replicator::check_lost_copy(RowQueue::Item item) {
+  if (live_nodes() < parts_.enrolled()) co_return kFolderRetryPause;
+  const auto row = co_await row_of(item.id);
+  if (!row || services::catalogue::short_hash(row->audio) != item.file) co_return std::nullopt;
+  const bool done = co_await try_to_mark_missing(*row, parts_.clock.now() + kFolderRetryPause);
+  co_return done ? Retry() : Retry(kFolderRetryPause);
 }
 
 Task<void> Replicator::check_released_files() {
@@ -169,50 +167,47 @@ Task<void> Replicator::clear_stale_source(core::SongId id) {
 
 /// A whole folder may have been retagged behind a slow uplink, so replicas leave the copying to repair, which
 /// is rate-limited.
-Task<void> Replicator::take_from_folder(core::Song winner) {
-  while (true) {
-    const auto held = co_await parts_.songs.record(winner.id);
-    const auto row = co_await row_of(winner.id);
-    if (!held || !services::library::wins_over(winner, (*held)->song)) co_return;
-    if (row && services::library::wins_over(*row, winner)) co_return;  // that one has a call of its own
-    const auto& ours = (*held)->song;
-    const auto deadline = parts_.clock.now() + kFolderRetryPause;
-    auto order = co_await order_of(winner.id, deadline);
-    order.resize(std::min<std::size_t>(order.size(), replicas()));
-    bool taken = false;
-    if (ours.audio == winner.audio) {
-      core::SongRecord record{winner, (*held)->chunks, {}};
-      taken = co_await parts_.songs.adopt(std::move(record));
-    }
-    const auto displaced = co_await hold_of_winner(winner, ours);
-    const bool is_here = ours.audio == winner.audio || displaced != nullptr;
-    if (!taken && (is_here || std::ranges::none_of(order, &placement::Candidate::self)))
-      taken = co_await try_to_take(winner);
-    if (!taken && ours.audio == winner.audio && row && row->source == self()) {
-      // The winner's cover went with this node's data folder, and the file has been scanned again.
-      core::SongRecord record{winner, (*held)->chunks, {}};
-      record.song.cover = ours.cover;
-      record.song.stamp = services::library::next_record_stamp(editing_, winner.stamp);
-      taken = co_await parts_.songs.adopt(std::move(record));
-    }
-    if (taken) co_return;
-
-    // This node was the source before it lost its data folder, and the file has changed since.
-    const bool lost_here = row && row->source == self() && ours.source == self() && ours.audio != row->audio;
-    const bool orphaned =
-        row && (row->missing || !row->source || (parts_.is_removed && parts_.is_removed(*row->source)));
-    const bool is_its_past =
-        ours.first_stored == winner.first_stored || !core::are_distinct_recordings(ours, winner);
-    if ((orphaned || lost_here) && is_its_past && !row->hidden() && live_nodes() >= parts_.enrolled()) {
-      const auto copies = co_await find_copies(*row, parts_.clock.now() + kFolderRetryPause);
-      if (copies == Copies::kNone) {
-        const auto done = co_await reinstate(**held, *row);
-        if (!done)
-          core::log::debug("song {} cannot be put back yet: {}", row->id.text(), done.error().detail);
-      }
-    }
-    co_await parts_.timers.sleep_until(parts_.clock.now() + kFolderRetryPause);
+Task<RowQueue::Retry> Replicator::take_from_folder(core::Song winner) {
+  const auto held = co_await parts_.songs.record(winner.id);
+  const auto row = co_await row_of(winner.id);
+  if (!held || !services::library::wins_over(winner, (*held)->song)) co_return std::nullopt;
+  if (row && services::library::wins_over(*row, winner)) co_return kFolderRetryPause;
+  const auto& ours = (*held)->song;
+  const auto deadline = parts_.clock.now() + kFolderRetryPause;
+  auto order = co_await order_of(winner.id, deadline);
+  order.resize(std::min<std::size_t>(order.size(), replicas()));
+  bool taken = false;
+  if (ours.audio == winner.audio) {
+    core::SongRecord record{winner, (*held)->chunks, {}};
+    taken = co_await parts_.songs.adopt(std::move(record));
   }
+  const auto displaced = co_await hold_of_winner(winner, ours);
+  const bool is_here = ours.audio == winner.audio || displaced != nullptr;
+  if (!taken && (is_here || std::ranges::none_of(order, &placement::Candidate::self)))
+    taken = co_await try_to_take(winner);
+  if (!taken && ours.audio == winner.audio && row && row->source == self()) {
+    // The winner's cover went with this node's data folder, and the file has been scanned again.
+    core::SongRecord record{winner, (*held)->chunks, {}};
+    record.song.cover = ours.cover;
+    record.song.stamp = services::library::next_record_stamp(editing_, winner.stamp);
+    taken = co_await parts_.songs.adopt(std::move(record));
+  }
+  if (taken) co_return std::nullopt;
+
+  // This node was the source before it lost its data folder, and the file has changed since.
+  const bool lost_here = row && row->source == self() && ours.source == self() && ours.audio != row->audio;
+  const bool orphaned =
+      row && (row->missing || !row->source || (parts_.is_removed && parts_.is_removed(*row->source)));
+  const bool is_its_past =
+      ours.first_stored == winner.first_stored || !core::are_distinct_recordings(ours, winner);
+  if ((orphaned || lost_here) && is_its_past && !row->hidden() && live_nodes() >= parts_.enrolled()) {
+    const auto copies = co_await find_copies(*row, parts_.clock.now() + kFolderRetryPause);
+    if (copies == Copies::kNone) {
+      const auto done = co_await reinstate(**held, *row);
+      if (!done) core::log::debug("song {} cannot be put back yet: {}", row->id.text(), done.error().detail);
+    }
+  }
+  co_return kFolderRetryPause;
 }
 
 Task<Result<void>> Replicator::reinstate(core::SongRecord held, core::Song row) {

@@ -7,6 +7,7 @@
 #include "distributed/messages/song_message.hpp"
 #include "distributed/replication/methods.hpp"
 #include "distributed/replication/read_window.hpp"
+#include "distributed/transfer/local_covers.hpp"
 
 namespace kadenza::distributed::replication {
 
@@ -14,7 +15,6 @@ using core::Result;
 
 namespace {
 
-constexpr std::size_t kRemoteCoverBytesMax = 64U << 20U;
 constexpr auto kWindowIdleTime = std::chrono::seconds(10);
 
 std::vector<std::uint8_t> bytes_from(const std::string& text) {
@@ -30,6 +30,12 @@ v1::ReadRequest read_request(const core::SongId& id, const std::optional<core::D
   request.set_offset(range.offset);
   request.set_length(static_cast<std::uint32_t>(range.length));
   return request;
+}
+
+template <class Request>
+void set_traffic(Request& request, Traffic kind) {
+  request.set_background(kind != Traffic::kForeground);
+  request.set_urgent(kind == Traffic::kUrgent);
 }
 
 }  // namespace
@@ -57,12 +63,12 @@ core::Task<Result<streaming::RemotePiece>> RemoteReplicas::read(kademlia::Contac
 
 core::Task<Result<core::Image>> RemoteReplicas::cover(kademlia::Contact from, core::SongId id,
                                                       core::Deadline deadline) {
-  core::Image image;
-  for (bool more = true; more;) {
-    KADENZA_CO_TRY(more,
-                   co_await read_cover(from, id, std::nullopt, peers::kMessageBytesMax / 2, image, deadline));
+  PartialCover partial;
+  while (partial.more) {
+    KADENZA_CO_TRY_VOID(co_await read_cover(from, id, std::nullopt, peers::kMessageBytesMax / 2, partial,
+                                            deadline, traffic()));
   }
-  co_return image;
+  co_return std::move(partial.image);
 }
 
 core::Task<Result<core::DerivedFacts>> RemoteReplicas::facts(kademlia::Contact from, core::SongId id,
@@ -80,21 +86,37 @@ core::Task<Result<core::DerivedFacts>> RemoteReplicas::facts(kademlia::Contact f
   co_return facts;
 }
 
-core::Task<Result<std::vector<std::uint8_t>>> RemoteReplicas::read_audio(kademlia::Contact from,
-                                                                         core::Song song,
-                                                                         core::ByteRange range,
-                                                                         core::Deadline deadline) {
+core::Task<Result<std::vector<std::uint8_t>>> RemoteReplicas::read_audio(
+    kademlia::Contact from, core::Song song, core::ByteRange range, core::Deadline deadline, Traffic kind) {
   auto request = read_request(song.id, song.audio, range);
-  request.set_background(background_);
+  set_traffic(request, kind);
   auto reply = co_await peers::call(peers_, from, std::move(request), deadline);
   if (!reply) co_return std::unexpected(std::move(reply).error());
   co_return bytes_from(reply->bytes());
 }
 
-core::Task<Result<bool>> RemoteReplicas::read_cover(kademlia::Contact from, core::SongId id,
+core::Task<Result<std::vector<std::uint8_t>>> RemoteReplicas::read_delta(
+    kademlia::Contact from, const core::Song& song, core::ByteRange range,
+    std::span<const std::uint8_t> signature, std::uint64_t limit, core::Deadline deadline, Traffic kind) {
+  v1::DeltaRequest request;
+  request.set_song(messages::bytes_of(song.id));
+  request.set_audio(messages::bytes_of(song.audio));
+  request.set_offset(range.offset);
+  request.set_length(static_cast<std::uint32_t>(range.length));
+  request.mutable_signature()->assign(signature.begin(), signature.end());
+  request.set_limit(static_cast<std::uint32_t>(limit));
+  set_traffic(request, kind);
+  KADENZA_CO_TRY(const auto reply, co_await peers::call(peers_, from, std::move(request), deadline));
+  co_return bytes_from(reply.delta());
+}
+
+core::Task<Result<void>> RemoteReplicas::read_cover(kademlia::Contact from, core::SongId id,
                                                     std::optional<core::Digest> audio, std::uint64_t length,
-                                                    core::Image& image, core::Deadline deadline) {
+                                                    PartialCover& partial, core::Deadline deadline,
+                                                    Traffic kind) {
+  auto& image = partial.image;
   v1::CoverRequest request;
+  set_traffic(request, kind);
   request.set_song(messages::bytes_of(id));
   if (audio) request.set_audio(messages::bytes_of(*audio));
   request.set_offset(image.bytes.size());
@@ -102,12 +124,14 @@ core::Task<Result<bool>> RemoteReplicas::read_cover(kademlia::Contact from, core
   auto reply = co_await peers::call(peers_, from, std::move(request), deadline);
   if (!reply) co_return std::unexpected(std::move(reply).error());
   const auto bytes = messages::bytes_in(reply->image());
-  if (image.bytes.size() + bytes.size() > kRemoteCoverBytesMax) {
+  if (image.bytes.size() + bytes.size() > transfer::kCoverBytesMax) {
     co_return core::fail(core::Errc::kCorrupted, "the source's cover does not match the record");
   }
   image.content_type = reply->content_type();
   image.bytes.insert(image.bytes.end(), bytes.begin(), bytes.end());
-  co_return reply->more() && !bytes.empty();
+  partial.size = reply->size();
+  partial.more = reply->more() && !bytes.empty();
+  co_return Result<void>();
 }
 
 std::shared_ptr<ReadWindow> RemoteReplicas::window(const core::NodeId& source, core::Instant now) {

@@ -1,18 +1,30 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <mutex>
+#include <span>
 #include <unordered_map>
+#include <vector>
 
 #include "core/error.hpp"
 #include "core/task.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/streaming/replicas.hpp"
+#include "distributed/transfer/uplink.hpp"
 
 namespace kadenza::distributed::replication {
 
 class ReadWindow;
+using transfer::Traffic;
+
+/// A cover that is being read.
+struct PartialCover {
+  core::Image image;
+  std::uint64_t size = 0;  ///< of all of it; 0 if the source does not say
+  bool more = true;
+};
 
 /// Reading from other nodes by the calls of proto/replication.proto.
 class RemoteReplicas final : public streaming::Replicas {
@@ -20,6 +32,8 @@ class RemoteReplicas final : public streaming::Replicas {
   /// In the background: nobody waits for what is read, and listeners go first.
   explicit RemoteReplicas(peers::Peers& peers, bool background = false)
       : peers_(peers), background_(background) {}
+
+  Traffic traffic() const noexcept { return background_ ? Traffic::kBackground : Traffic::kForeground; }
 
   core::Task<core::Result<streaming::RemotePiece>> read(kademlia::Contact from, core::SongId id,
                                                         std::optional<core::Digest> audio,
@@ -33,11 +47,16 @@ class RemoteReplicas final : public streaming::Replicas {
   /// The same for certain audio: what the node holds, or what it offers.
   core::Task<core::Result<std::vector<std::uint8_t>>> read_audio(kademlia::Contact from, core::Song song,
                                                                  core::ByteRange range,
-                                                                 core::Deadline deadline);
-  /// Appends up to `length` further bytes of the cover to `image`; true when more follow.
-  core::Task<core::Result<bool>> read_cover(kademlia::Contact from, core::SongId id,
+                                                                 core::Deadline deadline,
+                                                                 Traffic kind = Traffic::kForeground);
+  /// The same as a delta (transfer/delta.hpp). kUnavailable from an older node.
+  core::Task<core::Result<std::vector<std::uint8_t>>> read_delta(
+      kademlia::Contact from, const core::Song& song, core::ByteRange range,
+      std::span<const std::uint8_t> signature, std::uint64_t limit, core::Deadline deadline, Traffic kind);
+  /// Appends up to `length` further bytes to `partial`.
+  core::Task<core::Result<void>> read_cover(kademlia::Contact from, core::SongId id,
                                             std::optional<core::Digest> audio, std::uint64_t length,
-                                            core::Image& image, core::Deadline deadline);
+                                            PartialCover& partial, core::Deadline deadline, Traffic kind);
 
   /// Shared by the copies from `source`. One that was idle starts afresh, because the link may have changed.
   std::shared_ptr<ReadWindow> window(const core::NodeId& source, core::Instant now);

@@ -7,13 +7,11 @@
 #include <variant>
 #include <vector>
 
-#include <boost/asio/strand.hpp>
 #include <fmt/format.h>
 
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
-#include "core/spawn.hpp"
 #include "distributed/placement/partition.hpp"
 #include "distributed/replication/methods.hpp"
 #include "distributed/replication/replica_writer.hpp"
@@ -26,7 +24,6 @@
 namespace kadenza::distributed::replication {
 namespace {
 
-namespace asio = boost::asio;
 using core::Errc;
 using core::Result;
 using placement::Candidate;
@@ -52,6 +49,10 @@ Replicator::Replicator(Parts parts) : parts_(std::move(parts)) {
       [this](core::Song song, OnConflict on_conflict) { return admit(std::move(song), on_conflict); });
 }
 
+RowQueue Replicator::queue_for(core::Task<Retry> (Replicator::*job)(RowQueue::Item)) {
+  return {parts_.clock, parts_.timers, parts_.executor, std::bind_front(job, this)};
+}
+
 core::Task<void> Replicator::maintain() {
   return services::library::maintain_songs(editing_, parts_.clock, parts_.timers);
 }
@@ -74,22 +75,16 @@ core::Task<Result<void>> Replicator::make_way_for(core::Song winner) {
   const auto there = co_await parts_.songs.record(hold.song.id);
   if (there) co_return Result<void>();
   const bool adopted = co_await parts_.songs.adopt(hold);
-  if (adopted) settle_soon(hold.song.id);
+  if (adopted) alternates_.add(shared_from_this(), {hold.song.id});
   co_return Result<void>();
 }
 
-void Replicator::settle_soon(core::SongId alternate) {
-  auto settle = [self = shared_from_this(), alternate]() -> core::Task<void> {
-    const auto& parts = self->parts_;
-    const auto row = co_await self->row_of(alternate);
-    if (row) co_await self->offer_row(*row);
-    for (const auto until = parts.clock.now() + kWinnerTimeout; parts.clock.now() < until;) {
-      const auto settled = co_await settle_alternate(self->editing_, alternate);
-      if (settled.value_or(false)) co_return;
-      co_await parts.timers.sleep_until(parts.clock.now() + kTakePause);
-    }
-  };
-  core::spawn(asio::make_strand(parts_.executor), std::move(settle));
+core::Task<RowQueue::Retry> Replicator::settle_new_alternate(RowQueue::Item item) {
+  const auto row = co_await row_of(item.id);
+  if (row && item.attempt == 0) co_await offer_row(*row);
+  const auto settled = co_await settle_alternate(editing_, item.id);
+  if (settled.value_or(false) || item.attempt * kTakePause >= kWinnerTimeout) co_return std::nullopt;
+  co_return kTakePause;
 }
 
 core::Task<Result<void>> Replicator::admit(core::Song song, OnConflict on_conflict) {
@@ -261,28 +256,58 @@ core::Task<bool> Replicator::has(Candidate candidate, core::Song song, core::Dea
 }
 
 void Replicator::take_winner(core::Song winner) {
-  auto take = [self = shared_from_this(), missing = winner.missing, expired = core::is_expired(winner),
-               winner = core::as_stored(winner)]() -> core::Task<void> {
-    if (missing) co_await self->unmark_if_held(winner.id);
-    co_await self->clear_stale_source(winner.id);
-    (void)co_await services::library::forward_amendments(self->editing_, winner.id);
-    // Without waiting for the winner's audio, which may be offline or deleted.
-    while (true) {
-      const auto filed = co_await self->make_way_for(winner);
-      if (filed) break;
-      co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
-    }
-    if (expired) {
-      // A restore that has crossed the mark needs a moment to arrive.
-      co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
-      (void)co_await free_expired(self->editing_, winner.id);
-    }
-    if (winner.source) co_return co_await self->take_from_folder(winner);
-    while (!co_await self->try_to_take(winner)) {
-      co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
-    }
-  };
-  core::spawn(asio::make_strand(parts_.executor), std::move(take));
+  changed_.add(shared_from_this(), {winner.id});
+}
+
+core::Task<RowQueue::Retry> Replicator::follow_row(RowQueue::Item item) {
+  const auto row = co_await row_of(item.id);
+  if (!row) co_return std::nullopt;
+  if (row->missing) co_await unmark_if_held(item.id);
+  if (row->source == self()) co_await clear_stale_source(item.id);
+  (void)co_await services::library::forward_amendments(editing_, item.id);
+  const auto held = co_await parts_.songs.record(item.id);
+  const bool has_lost = held && wins_over(*row, (*held)->song);
+  if (has_lost && row->audio != (*held)->song.audio) {
+    conflicts_.add(shared_from_this(), item);
+  } else if (has_lost || core::is_expired(*row)) {
+    free_or_replace(*row);
+  }
+  co_return std::nullopt;
+}
+
+/// Without waiting for the winner's audio, which may be offline or deleted.
+core::Task<RowQueue::Retry> Replicator::resolve_conflict(RowQueue::Item item) {
+  const auto row = co_await row_of(item.id);
+  if (!row) co_return kTakePause;
+  const core::Song winner = core::as_stored(*row);
+  const auto filed = co_await make_way_for(winner);
+  if (!filed) co_return kTakePause;
+  free_or_replace(*row);
+  co_return std::nullopt;
+}
+
+void Replicator::free_or_replace(const core::Song& row) {
+  if (core::is_expired(row)) {
+    // A restore that has crossed the mark needs a moment to arrive.
+    expired_.add(shared_from_this(), {row.id}, kTakePause);
+  } else {
+    outdated_.add(shared_from_this(), {row.id});
+  }
+}
+
+core::Task<RowQueue::Retry> Replicator::free_record(RowQueue::Item item) {
+  (void)co_await free_expired(editing_, item.id);
+  outdated_.add(shared_from_this(), item);
+  co_return std::nullopt;
+}
+
+core::Task<RowQueue::Retry> Replicator::replace_record(RowQueue::Item item) {
+  const auto row = co_await row_of(item.id);
+  if (!row) co_return kTakePause;
+  const core::Song winner = core::as_stored(*row);
+  if (winner.source) co_return co_await take_from_folder(winner);
+  const bool taken = co_await try_to_take(winner);
+  co_return taken ? Retry() : Retry(kTakePause);
 }
 
 core::Task<std::shared_ptr<const core::SongRecord>> Replicator::hold_of_winner(core::Song winner,

@@ -23,6 +23,7 @@
 #include "distributed/placement/directory.hpp"
 #include "distributed/replication/holder.hpp"
 #include "distributed/replication/offers.hpp"
+#include "distributed/replication/row_queue.hpp"
 #include "services/library/editing/editing.hpp"
 #include "services/library/editing/reference_editing.hpp"
 #include "services/library/row_store.hpp"
@@ -122,6 +123,18 @@ class Replicator final : public services::library::Replication,
  private:
   enum class Copies : std::uint8_t { kSome, kNone, kUnknown };
 
+  using Retry = RowQueue::Retry;
+
+  RowQueue queue_for(core::Task<Retry> (Replicator::*job)(RowQueue::Item));
+  // The stages of take_winner(). Each has its own workers, so that a slow copy delays no quick step.
+  core::Task<Retry> follow_row(RowQueue::Item item);
+  core::Task<Retry> resolve_conflict(RowQueue::Item item);
+  core::Task<Retry> free_record(RowQueue::Item item);
+  core::Task<Retry> replace_record(RowQueue::Item item);
+  /// Queues the stage that follows resolve_conflict().
+  void free_or_replace(const core::Song& row);
+  core::Task<Retry> check_lost_copy(RowQueue::Item item);
+
   std::size_t live_nodes() const;
   /// Of the row's audio. kNone only if every storing member says so.
   core::Task<Copies> find_copies(core::Song row, core::Deadline deadline);
@@ -134,9 +147,9 @@ class Replicator final : public services::library::Replication,
   /// The hold under which this node keeps the file of `winner`, or null. A join can give the id back to a
   /// file that every replica has displaced for `ours`.
   core::Task<std::shared_ptr<const core::SongRecord>> hold_of_winner(core::Song winner, core::Song ours);
-  /// Takes the winner, or waits while repair does. Gives up, and puts the held record back, if the winner's
+  /// Takes the winner, or leaves that to repair. Gives up, and puts the held record back, if the winner's
   /// only copy was a file in a library folder and is gone.
-  core::Task<void> take_from_folder(core::Song winner);
+  core::Task<Retry> take_from_folder(core::Song winner);
   core::Task<core::Result<void>> reinstate(core::SongRecord held, core::Song row);
   /// Holder::Admission.
   core::Task<core::Result<void>> admit(core::Song song, services::library::OnConflict on_conflict);
@@ -148,8 +161,8 @@ class Replicator final : public services::library::Replication,
   core::Task<bool> exchange_with_shard(std::vector<core::Song> rows, core::Deadline deadline);
   /// Makes the held record a song of its own or an alternate, if it has lost a conflict to `winner`.
   core::Task<core::Result<void>> make_way_for(core::Song winner);
-  /// In the background, for a minute. After that the maintenance passes try.
-  void settle_soon(core::SongId alternate);
+  /// Tries for a minute. After that the maintenance passes try.
+  core::Task<Retry> settle_new_alternate(RowQueue::Item item);
   core::Task<bool> try_to_take(core::Song winner);
   core::Task<placement::Order> order_of(core::SongId id, core::Deadline deadline);
   /// For a copy that need not be here.
@@ -163,6 +176,12 @@ class Replicator final : public services::library::Replication,
   /// Until then, unreplicated uploads do not look for the offline nodes again.
   std::atomic<core::Instant> next_quorum_check_{core::Instant::min()};
   const services::library::Editing editing_{parts_.songs, parts_.rows, *this, parts_.clock};
+  RowQueue changed_ = queue_for(&Replicator::follow_row);
+  RowQueue conflicts_ = queue_for(&Replicator::resolve_conflict);
+  RowQueue expired_ = queue_for(&Replicator::free_record);
+  RowQueue outdated_ = queue_for(&Replicator::replace_record);
+  RowQueue alternates_ = queue_for(&Replicator::settle_new_alternate);
+  RowQueue lost_copies_ = queue_for(&Replicator::check_lost_copy);
 };
 
 }  // namespace kadenza::distributed::replication

@@ -16,6 +16,7 @@ struct Transfers::State {
   std::vector<std::weak_ptr<Transfer>> all;
   std::map<std::uint64_t, std::shared_ptr<Transfer>> suspended;  // oldest first
   std::uint64_t next_key = 0;
+  std::map<core::Digest, std::weak_ptr<const core::Digest>> covers;
 };
 
 Transfers::Transfers(const core::Clock& clock, core::Timers& timers)
@@ -70,6 +71,13 @@ std::optional<std::uint64_t> Transfers::received(const core::Digest& audio) cons
     }
   }
   return bytes;
+}
+
+std::shared_ptr<const core::Digest> Transfers::claim_cover(const core::Digest& cover) {
+  auto claim = std::make_shared<const core::Digest>(cover);
+  const std::lock_guard lock(state_->mutex);
+  std::erase_if(state_->covers, [](const auto& entry) { return entry.second.expired(); });
+  return state_->covers.try_emplace(cover, claim).second ? claim : nullptr;
 }
 
 }  // namespace kadenza::distributed::replication

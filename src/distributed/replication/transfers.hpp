@@ -44,6 +44,8 @@ class Transfers {
   bool discard_suspended();
   /// The bytes received so far, or nothing when there is no transfer of this audio.
   std::optional<std::uint64_t> received(const core::Digest& audio) const;
+  /// The right to fetch a cover, which ends with its last owner. Null while another transfer has it.
+  std::shared_ptr<const core::Digest> claim_cover(const core::Digest& cover);
 
  private:
   struct State;

@@ -366,10 +366,12 @@ void RemoteSongs::keep(const Piece& piece) {
   // A restore reads each byte once, and no listener asks for a folder's hold. Only the record is needed
   // again.
   const auto hold = core::Hold::of(piece.record->song);
-  if (hold && !hold->folder.empty() && parts_.cache->find(piece.record->song.id)) return;
+  const bool is_restored = hold && !hold->folder.empty();
+  if (is_restored && parts_.cache->find(piece.record->song.id)) return;
   keeping_ += piece.bytes.size();
-  boost::asio::post(parts_.blocking, [self = shared_from_this(), piece] {
-    if (const auto song = self->parts_.cache->entry(piece.record)) song->put(piece.offset, piece.bytes);
+  boost::asio::post(parts_.blocking, [self = shared_from_this(), piece, is_restored] {
+    if (const auto song = self->parts_.cache->entry(piece.record); song && !is_restored)
+      song->put(piece.offset, piece.bytes);
     self->keeping_ -= piece.bytes.size();
   });
 }

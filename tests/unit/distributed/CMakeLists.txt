@@ -13,6 +13,7 @@ add_subdirectory(replication)
 add_subdirectory(rpc)
 add_subdirectory(search)
 add_subdirectory(streaming)
+add_subdirectory(transfer)
 
 kadenza_test(distributed_test
   SOURCES copy_count_test.cpp member_book_test.cpp network_view_test.cpp replicated_formats_test.cpp

@@ -129,6 +129,17 @@ TEST_F(CopyCounts, AHoldCanHaveTheLastCopyOfASongsFile) {
   EXPECT_EQ(health({song_, folder_hold_on(song_)}).nodes[1].files_only_here, 1U);
 }
 
+TEST_F(CopyCounts, OldTagsCountOnlyWhileTheRetaggedFileHasNoCopy) {
+  const auto retagged = folder_hold_on(song_);
+  const auto hold = core::folder_hold({song_.id, "music"}, alternate_.audio, alternate_.size);
+  const core::Release release{.successor = retagged.id, .proof = core::Release::Proof::kSameAudio};
+  const auto old = with(hold, core::kReleasedField, core::release_value(hold, release));
+  give(0, old);
+  EXPECT_EQ(health({old, retagged}).nodes[0].files_only_here, 1U);
+  give(1, retagged);
+  EXPECT_EQ(health({old, retagged}).nodes[0].files_only_here, 0U);
+}
+
 TEST_F(CopyCounts, TheTrashCountsUntilItExpiresButIsNeverLost) {
   const auto released = with(alternate_, core::kReleasedField, core::release_value(alternate_, {}));
   EXPECT_EQ(health({released}).lost_files.count, 0U);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/messages/song_message.hpp"
 #include "distributed/replication/methods.hpp"
+#include "distributed/transfer/delta.hpp"
 #include "tests/unit/distributed/replication/world.hpp"
 
 namespace kadenza::distributed::replication {
@@ -309,10 +310,10 @@ TEST_F(HolderTest, WhatIsUploadedNowIsReadOnlyByThoseWhoCopyIt) {
         world.wait(replicas.read_audio(world.contact(0), song.record.song, {0, 100}, World::kNever));
     ASSERT_TRUE(bytes) << bytes.error().detail;
     EXPECT_EQ(*bytes, Bytes(song.audio.begin(), song.audio.begin() + 100));
-    core::Image cover;
-    EXPECT_TRUE(world.wait(
-        replicas.read_cover(world.contact(0), id, song.record.song.audio, 100, cover, World::kNever)));
-    EXPECT_EQ(cover.bytes, song.cover.bytes);
+    PartialCover cover;
+    EXPECT_TRUE(world.wait(replicas.read_cover(world.contact(0), id, song.record.song.audio, 100, cover,
+                                               World::kNever, Traffic::kForeground)));
+    EXPECT_EQ(cover.image.bytes, song.cover.bytes);
     EXPECT_EQ(world.wait(replicas.read(world.contact(0), id, std::nullopt, {0, 1}, true, World::kNever))
                   .error()
                   .code,
@@ -338,6 +339,60 @@ TEST_F(HolderTest, AnUploadAnnouncedByAnOlderNodeIsCopiedByItsStore) {
   request.set_upload(receive.upload());
   ASSERT_TRUE(ask(request));
   EXPECT_EQ(*world.nodes[0].disk.audio(song.record.song.id), song.audio);
+}
+
+TEST_F(HolderTest, DeltasOutsideTheirLimitsAreRefused) {
+  const Made song;
+  give(0, song);
+  const auto signature = transfer::make_signature(song.audio).value();
+  v1::DeltaRequest valid;
+  valid.set_song(messages::bytes_of(song.record.song.id));
+  valid.set_audio(messages::bytes_of(song.record.song.audio));
+  valid.set_length(100'000);
+  valid.set_limit(10'000);
+  valid.mutable_signature()->assign(signature.begin(), signature.end());
+  EXPECT_TRUE(ask(valid));
+  std::vector wrong(4, valid);
+  wrong[0].set_length(transfer::kSegmentBytesMax + 1);
+  wrong[1].set_limit(peers::kPieceBytes + 1);
+  wrong[2].set_offset(UINT64_MAX);
+  wrong[3].clear_signature();
+  for (const auto& request : wrong) EXPECT_EQ(ask(request).error().code, Errc::kInvalidArgument);
+}
+
+TEST_F(HolderTest, AWrongDeltaIsFollowedByTheWholeFile) {
+  const Made winner(1), loser(2, core::WallTime(2s));
+  give(0, winner);
+  give(1, loser);
+  int asked = 0;
+  const auto wrong_bytes = [&](peers::Caller, v1::DeltaRequest) -> core::Task<Result<v1::DeltaReply>> {
+    ++asked;
+    const auto delta =
+        transfer::make_delta(transfer::make_signature(loser.audio).value(), loser.audio, 1000).value();
+    v1::DeltaReply reply;
+    reply.mutable_delta()->assign(delta.begin(), delta.end());
+    co_return reply;
+  };
+  world.nodes[0].process().handlers.add<v1::DeltaRequest>(wrong_bytes);
+  ASSERT_TRUE(store(1, winner, {0}, OnConflict::kMerge));
+  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(*world.nodes[1].disk.audio(winner.record.song.id), winner.audio);
+}
+
+TEST_F(HolderTest, APausedNodeRefusesCopiesAtOnceAndStillProvesItsOwn) {
+  const Made song;
+  give(0, song);
+  world.nodes[0].process().holder.uplink().set({.paused_since = core::WallTime()});
+  v1::ReadRequest read;
+  read.set_song(messages::bytes_of(song.record.song.id));
+  read.set_length(1);
+  EXPECT_TRUE(ask(read));
+  read.set_background(true);
+  auto refused =
+      peers::call(*world.nodes[1].process().peers, world.contact(0), read, world.engine.now() + 1s);
+  EXPECT_EQ(world.wait(std::move(refused)).error().code, Errc::kTooManyRequests);
+  read.set_verify_chunks(1);
+  EXPECT_TRUE(ask(read));
 }
 
 TEST_F(HolderTest, MalformedRequestsAreRefused) {

@@ -1,0 +1,1 @@
+kadenza_fuzzer(transfer_delta_fuzz LINK kadenza_distributed_transfer)
