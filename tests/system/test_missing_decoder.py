@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A node whose FFmpeg was built without some formats."""
+import contextlib
 import shutil
+import sqlite3
 import subprocess
 
 from cluster import Cluster
@@ -48,6 +50,13 @@ def test_a_replica_without_the_decoder_keeps_the_song_and_does_not_call_it_damag
     reduced.start()
     cluster.wait_complete()
     song = complete.stored(files["alac"])
+    wait_until(lambda: reduced.json("/network")["repair"]["songs"], "the replica has the song")
+    # It may have taken the other node's result.
+    complete.stop()
+    reduced.stop()
+    with contextlib.closing(sqlite3.connect(reduced.data / "library.db")) as database:
+        database.executescript("INSERT INTO unanalysed SELECT record FROM derived; DELETE FROM derived")
+    reduced.start()
     wait_until(lambda: "cannot decode alac" in reduced.log(), "the replica tries to analyse the song")
     assert "is damaged" not in reduced.log()
     assert reduced.audio(song["id"]).content == files["alac"].read_bytes()

@@ -89,9 +89,10 @@ def test_uploaders_that_vanish_leave_nothing(new_node, next_tune):
 
 
 def stored_files(node):
-    """All files of the data folder but the databases' own temporary ones."""
+    """All files of the data folder but the databases' own temporary ones, and those that background work creates."""
     return {str(path) for path in node.data.rglob("*")
-            if path.is_file() and not path.name.endswith(("-wal", "-shm", "-journal")) and "search" not in str(path)}
+            if path.is_file() and not path.name.endswith(("-wal", "-shm", "-journal")) and "search" not in str(path)
+            and not path.name.startswith(("scrub", "analysis.db"))}
 
 
 def test_a_head_that_never_ends_is_cut_off(node):

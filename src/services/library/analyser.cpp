@@ -20,14 +20,20 @@
 #include <fmt/format.h>
 
 #include "core/await_on.hpp"
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/error.hpp"
 #include "core/log.hpp"
 #include "core/message_ids.hpp"
+#include "core/semaphore.hpp"
 #include "core/song.hpp"
 #include "core/spawn.hpp"
+#include "services/blobs/reference_store.hpp"
 #include "services/catalogue/database.hpp"
 #include "services/catalogue/record_store.hpp"
+#include "services/library/analysis/analysis_cache.hpp"
+#include "services/library/analysis/analysis_peers.hpp"
+#include "services/library/analysis/recording_key.hpp"
 #include "services/media/media_service.hpp"
 
 namespace kadenza::services::library {
@@ -42,6 +48,16 @@ constexpr auto kQuiet = std::chrono::milliseconds(500);
 constexpr auto kPatience = std::chrono::seconds(10);
 constexpr std::size_t kBatch = 16;
 constexpr std::size_t kScanBatch = 256;
+/// A file that fails every time must not keep its disk awake.
+constexpr core::Backoff kAnalysisRetry{kPauseAfterFailure, std::chrono::days(1)};
+/// Hashing the packets decodes this much of a file, so a shorter one would gain nothing from the cache.
+constexpr auto kCachedDurationMin = std::chrono::seconds(10);
+constexpr std::uint64_t kCachedAnalysesMin = 1000;
+constexpr std::size_t kWaitingAnalysesMax = 64;
+
+std::string name_in_log(const core::Song& song) {
+  return fmt::format("{} ({} by {})", song.id.text(), song.tags.title, song.tags.artist);
+}
 }  // namespace
 
 struct Analyser::State {
@@ -53,12 +69,28 @@ struct Analyser::State {
   core::Task<void> run();
   core::Task<void> stop();
   core::Task<bool> analyse(core::SongId id);
+  // These five also run for serve(), on any thread.
+  struct Stored {
+    core::Song song;
+    std::optional<core::DerivedFacts> facts;  ///< unless they say that it is damaged
+  };
+  enum class Outcome : std::uint8_t { kDone, kFileUnavailable, kFailed };
+  core::Task<core::Result<Stored>> load(core::SongId id);
+  core::Task<Outcome> compute(core::SongId id);
+  core::Task<core::Result<core::DerivedFacts>> find_or_decode(const core::Song& song,
+                                                              const blobs::DiskFile& file);
+  core::Task<std::optional<core::DerivedFacts>> cached(std::optional<core::Digest> recording);
+  core::Task<Outcome> store(const core::Song& song, const core::DerivedFacts& facts);
   core::Task<void> wait_until(SteadyClock::time_point when);
   core::Task<void> step_aside();
   core::Result<std::vector<core::SongId>> next_batch();
   core::Result<std::vector<core::SongId>> scan_for_damaged();
 
   Parts parts;
+  AnalysisCache cache{parts.cache};
+  std::atomic<AnalysisPeers*> peers = nullptr;
+  core::Semaphore computing{1, kWaitingAnalysesMax};
+  std::atomic<bool> stopping = false;
   std::atomic<SteadyClock::time_point> last_arrival{SteadyClock::time_point::min()};
   asio::strand<asio::any_io_executor> strand;
   // Used by run() only, directly or through next_batch().
@@ -67,30 +99,102 @@ struct Analyser::State {
   std::optional<core::SongId> scanned_to;
   bool scanning = true;
   bool skipped = false;  // the last file was unavailable, which says nothing about the next one
+  bool failed = false;   // a postponed file was read in vain
+  core::Duration retry{};
   // All below belongs to the strand.
   asio::steady_timer wakeup;
   asio::steady_timer ended;  // cancelled when run() has returned
   asio::cancellation_signal cancel;
   bool running = false;
-  bool stopping = false;
   bool notified = false;
   bool idle = false;  // the queue was empty; otherwise news do not shorten a pause after a failure
 };
 
-/// True when the song has its facts (or is gone); false when it must be tried again later.
+core::Task<core::Result<Analyser::State::Stored>> Analyser::State::load(core::SongId id) {
+  auto work = [this, id]() -> core::Result<Stored> {
+    KADENZA_TRY(auto record, parts.records.get(id));
+    if (!record || record->song.attachment) return core::fail(Errc::kNotFound);
+    auto facts = parts.records.facts(id).value_or(std::nullopt);
+    if (facts && facts->damaged) facts.reset();
+    return Stored{std::move(record->song), std::move(facts)};
+  };
+  co_return co_await core::run_on(parts.blocking, std::move(work));
+}
+
+/// True when the song has its facts; false when it must be tried again later.
 core::Task<bool> Analyser::State::analyse(core::SongId id) {
-  std::string name = id.text();
-  auto blob = co_await core::run_on(parts.blocking, [this, id, &name]() -> core::Result<blobs::DiskFile> {
-    KADENZA_TRY(const auto record, parts.records.get(id));
-    if (!record) return core::fail(Errc::kUnavailable, "the record no longer exists");
-    name = fmt::format("{} ({} by {})", id.text(), record->song.tags.title, record->song.tags.artist);
-    return parts.open_audio(record->song.audio);
-  });
-  skipped = !blob && blob.error().code == Errc::kUnavailable;
+  const auto stored = co_await load(id);
+  skipped = !stored;
   if (skipped) co_return false;
+  auto facts = stored->facts;
+  // Outside `computing`, because the other node may be waiting for this one too.
+  if (auto* others = peers.load(); others != nullptr && !facts && !stopping) {
+    // In a coroutine of its own, which unlike run() ends with an exception when it is cancelled.
+    auto delegate = [&] { return others->delegate(stored->song); };
+    facts = co_await core::await_on(strand, std::move(delegate));
+  }
+  auto finishing = facts ? store(stored->song, *facts) : compute(id);
+  const auto outcome = co_await std::move(finishing);
+  skipped = outcome == Outcome::kFileUnavailable;
+  failed = failed || outcome == Outcome::kFailed;
+  co_return outcome == Outcome::kDone;
+}
+
+core::Task<std::optional<core::DerivedFacts>> Analyser::State::cached(std::optional<core::Digest> recording) {
+  if (!recording) co_return std::nullopt;
+  auto work = [&] { return cache.find(*recording); };
+  co_return co_await core::run_on(parts.blocking, std::move(work));
+}
+
+core::Task<core::Result<core::DerivedFacts>> Analyser::State::find_or_decode(const core::Song& song,
+                                                                             const blobs::DiskFile& file) {
+  std::optional<core::Digest> recording;
+  core::Result<blobs::FileVersion> version;
+  if (song.properties.duration > kCachedDurationMin) {
+    auto look = [&] { return blobs::FileVersion::of(file); };
+    version = co_await core::run_on(parts.blocking, std::move(look));
+    const std::string no_uploader;
+    const auto probe = co_await parts.media.probe(file.get(), no_uploader, core::Deadline::max());
+    auto hash = [&] { return recording_key(*probe, file); };
+    if (probe && version) recording = co_await core::run_on(parts.blocking, std::move(hash));
+  }
+  auto facts = co_await cached(recording);
+  if (facts) co_return std::move(*facts);
+  if (auto* others = peers.load(); others != nullptr && !stopping) {
+    auto find = [&] { return others->find(song, recording); };
+    facts = co_await core::await_on(strand, std::move(find));
+  }
+  if (stopping) co_return core::fail(Errc::kCancelled);
+  if (!facts) {
+    core::log::debug("decoding song {}", name_in_log(song));
+    KADENZA_CO_TRY(facts, co_await parts.media.analyse(file.get(), core::Deadline::max()));
+  }
+  auto remember = [&] {
+    // A file in a library folder may have been rewritten since its packets were hashed.
+    const auto now = blobs::FileVersion::of(file);
+    const auto totals = parts.records.totals();
+    if (now && *now == *version && totals)
+      cache.put(*recording, *facts, kCachedAnalysesMin + 2 * totals->records);
+  };
+  if (recording && !facts->damaged) co_await core::run_on(parts.blocking, std::move(remember));
+  co_return std::move(*facts);
+}
+
+core::Task<Analyser::State::Outcome> Analyser::State::compute(core::SongId id) {
+  constexpr core::Duration kTurnTimeout = std::chrono::days(1);
+  if (stopping) co_return Outcome::kFailed;
+  const auto turn = co_await computing.acquire(kTurnTimeout);
+  if (!turn) co_return Outcome::kFailed;
+  const auto stored = co_await load(id);
+  if (!stored) co_return Outcome::kFileUnavailable;
+  if (stored->facts) co_return Outcome::kDone;
+  const core::Song& song = stored->song;
+  auto open = [&] { return parts.open_audio(song.audio); };
+  const auto blob = co_await core::run_on(parts.blocking, std::move(open));
+  if (stopping || (!blob && blob.error().code == Errc::kUnavailable)) co_return Outcome::kFileUnavailable;
   core::Result<core::DerivedFacts> facts;
   if (blob) {
-    facts = co_await parts.media.analyse(blob->get(), core::Deadline::max());
+    facts = co_await find_or_decode(song, *blob);
   } else {
     facts = std::unexpected(blob.error());
   }
@@ -105,19 +209,30 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
         facts = core::DerivedFacts{.damaged = facts.error().detail};
         break;
       default:
-        if (!stopping) core::log::warn("cannot analyse song {}: {}", name, facts.error().detail);
-        co_return false;
+        if (!stopping && facts.error().code != Errc::kCancelled)
+          core::log::warn("cannot analyse song {}: {}", name_in_log(song), facts.error().detail);
+        co_return Outcome::kFailed;
     }
   }
-  const auto stored = co_await core::run_on(parts.blocking, [this, id, &facts] {
-    return parts.database.write([&](catalogue::Transaction& transaction) {
-      return parts.records.put_facts(transaction, id, *facts);
+  co_return co_await store(song, *facts);
+}
+
+core::Task<Analyser::State::Outcome> Analyser::State::store(const core::Song& song,
+                                                            const core::DerivedFacts& facts) {
+  auto work = [&] {
+    return parts.database.write([&](catalogue::Transaction& transaction) -> core::Result<void> {
+      KADENZA_TRY(const auto record, parts.records.get(transaction, song.id));
+      if (!record || record->song.audio != song.audio) return core::fail(Errc::kNotFound);
+      return parts.records.put_facts(transaction, song.id, facts);
     });
-  });
-  if (!stored && stored.error().code == Errc::kNotFound) co_return true;  // its file was deleted meanwhile
-  if (!stored) core::log::warn("cannot store the analysis of song {}: {}", name, stored.error().detail);
-  if (facts->damaged) core::log::warn("song {} is damaged: {}", name, *facts->damaged);
-  co_return stored.has_value();
+  };
+  const auto stored = co_await core::run_on(parts.blocking, std::move(work));
+  // Its file was deleted meanwhile, or replaced by one that has its own place in the queue.
+  if (!stored && stored.error().code == Errc::kNotFound) co_return Outcome::kDone;
+  if (!stored)
+    core::log::warn("cannot store the analysis of song {}: {}", name_in_log(song), stored.error().detail);
+  if (facts.damaged) core::log::warn("song {} is damaged: {}", name_in_log(song), *facts.damaged);
+  co_return stored ? Outcome::kDone : Outcome::kFailed;
 }
 
 core::Task<void> Analyser::State::wait_until(SteadyClock::time_point when) {
@@ -187,9 +302,13 @@ core::Task<void> Analyser::State::run() {
     }
     if (ids->empty() && !scanning && !postponed.empty()) {
       idle = true;
-      if (!notified) co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
+      const auto pause = kAnalysisRetry.next(failed ? retry : core::Duration());
+      if (!notified) co_await wait_until(SteadyClock::now() + pause);
       idle = false;
-      if (!notified) postponed.clear();
+      retry = notified ? core::Duration() : pause;
+      if (notified) continue;
+      postponed.clear();
+      failed = false;
       continue;
     }
     if (ids->empty() && !notified && !scanning && postponed.empty()) {
@@ -210,10 +329,25 @@ void Analyser::start() {
     auto ended = [state](const std::exception_ptr& error) {
       state->running = false;
       state->ended.cancel();
-      if (error) std::rethrow_exception(error);
+      if (error && !state->stopping) std::rethrow_exception(error);
     };
     core::spawn(state->strand, state->run(), ended, state->cancel.slot());
   });
+}
+
+void Analyser::share_with(AnalysisPeers& peers) noexcept {
+  state_->peers = &peers;
+}
+
+core::Task<std::optional<core::DerivedFacts>> Analyser::serve(Request request) {
+  auto stored = co_await state_->load(request.song);
+  const auto has_file = [&] { return stored && stored->song.audio == request.audio; };
+  if (has_file() && !stored->facts && request.compute) {
+    co_await state_->compute(request.song);
+    stored = co_await state_->load(request.song);
+  }
+  if (has_file() && stored->facts) co_return stored->facts;
+  co_return co_await state_->cached(request.recording);
 }
 
 void Analyser::notify() {

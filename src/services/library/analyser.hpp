@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include <boost/asio/any_io_executor.hpp>
 
 #include "core/error.hpp"
 #include "core/ids.hpp"
+#include "core/song.hpp"
 #include "core/task.hpp"
 #include "services/blobs/disk_file.hpp"
 
@@ -21,10 +24,13 @@ class MediaService;
 
 namespace kadenza::services::library {
 
+class AnalysisPeers;
+
 /// Works through the songs without derived facts (loudness, waveform, damage), one after the other and
 /// oldest first, for as long as the node runs. The queue is in the database, so a restart goes on with it.
 /// Songs that arrive, uploaded or copied from other nodes, have the processor first: it begins none until
 /// nothing has arrived for half a second, or after ten seconds when they never cease.
+/// It decodes only a recording that neither its cache nor another node has a result for.
 /// At start it self-tests the media sandbox. Once per run, with the queue empty, it analyses the songs marked
 /// damaged again: the file may have been repaired, and older versions stored host failures as damage. All
 /// members are thread-safe; the work runs on a strand of `io`, its disk access on `blocking`.
@@ -37,12 +43,23 @@ class Analyser {
     catalogue::RecordStore& records;
     std::function<core::Result<blobs::DiskFile>(const core::Digest&)> open_audio;  ///< blocks
     media::MediaService& media;
+    std::filesystem::path cache;
+  };
+  struct Request {
+    core::SongId song;
+    core::Digest audio;
+    std::optional<core::Digest> recording;  ///< a recording_key()
+    bool compute = false;                   ///< analyse the file now if there is no result
   };
 
   explicit Analyser(Parts parts);
   ~Analyser();
 
   void start();
+  /// `peers` must live until stop() and all calls of serve() have ended.
+  void share_with(AnalysisPeers& peers) noexcept;
+  /// The result for another node. None for a damaged file, since the damage may be this copy's alone.
+  core::Task<std::optional<core::DerivedFacts>> serve(Request request);
   /// New songs are waiting.
   void notify();
   /// A part of a song came in. Costs next to nothing.

@@ -72,7 +72,7 @@ TEST(Serve, Defaults) {
   EXPECT_FALSE(program.served->capacity);
   EXPECT_EQ(program.served->grace, std::chrono::minutes(15));
   EXPECT_EQ(program.served->repair_rate, 20'000'000U);
-  EXPECT_EQ(program.served->scrub_every, std::chrono::days(7));
+  EXPECT_EQ(program.served->scrub_every, std::chrono::days(30));
   EXPECT_GT(program.served->threads, 0U);
 }
 

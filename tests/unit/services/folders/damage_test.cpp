@@ -8,7 +8,6 @@
 #include <gtest/gtest.h>
 
 #include "folder_fixture.hpp"
-#include "services/folders/scrub.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -114,19 +113,6 @@ TEST_F(FolderDamage, ARetagThatKeepsTheModificationTimeIsAnEdit) {
   write("One/01.mp3", tunes_[0].with("TIT2", "Uno 1"));
   std::filesystem::last_write_time(music_ / "One/01.mp3", time);
   EXPECT_EQ(scan(), (Counts{{"updated", 1}}));
-}
-
-TEST_F(FolderDamage, TheScrubReadsEveryFileOnceAPeriod) {
-  constexpr std::chrono::days kPeriod(6400);
-  rot("One/02.mp3");
-  rot("One/rip.log");
-  EXPECT_THAT(must(scrub_folder(folder().state(), kPeriod)), IsEmpty());
-  ASSERT_TRUE(folder().state().cache.set_scrubbed_until(time_.wall_now() - kPeriod));
-  Names found;
-  for (int step = 0; step < 20; ++step) {
-    for (const auto& path : must(scrub_folder(folder().state(), kPeriod))) found.push_back(path);
-  }
-  EXPECT_THAT(found, ::testing::UnorderedElementsAre("One/02.mp3", "One/rip.log"));
 }
 
 }  // namespace

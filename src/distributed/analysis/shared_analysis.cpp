@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/analysis/shared_analysis.hpp"
+
+#include <chrono>
+#include <cmath>
+#include <cstdint>
+#include <string>
+
+#include "analysis.pb.h"
+#include "distributed/messages/song_message.hpp"
+#include "distributed/placement/partition.hpp"
+#include "services/catalogue/song_codec.hpp"
+
+KADENZA_METHOD(kadenza::v1::AnalysisRequest, kadenza::v1::AnalysisReply, "/kadenza.v1.Analysis/Get");
+
+namespace kadenza::distributed {
+namespace {
+
+constexpr std::chrono::seconds kAnalysisLookupTimeout{3};
+constexpr std::chrono::seconds kAnalysisComputeTimeout{120};
+
+std::optional<core::DerivedFacts> valid_facts(const std::string& encoded) {
+  auto facts = services::catalogue::decode_facts(std::vector<std::uint8_t>(encoded.begin(), encoded.end()));
+  if (!facts || facts->damaged) return std::nullopt;
+  if (!facts->waveform.empty() && facts->waveform.size() != core::kWaveformPoints) return std::nullopt;
+  const auto loudness = facts->loudness.value_or(core::Loudness());
+  if (!std::isfinite(loudness.integrated_lufs + loudness.true_peak + loudness.range_lu)) return std::nullopt;
+  return facts;
+}
+
+core::Task<core::Result<v1::AnalysisReply>> serve_analysis(services::library::Analyser& analyser,
+                                                           v1::AnalysisRequest request) {
+  services::library::Analyser::Request wanted;
+  KADENZA_CO_TRY(wanted.song, messages::id_from<core::SongId>(request.song()));
+  KADENZA_CO_TRY(wanted.audio, messages::id_from<core::Digest>(request.audio()));
+  if (!request.recording().empty()) {
+    KADENZA_CO_TRY(wanted.recording, messages::id_from<core::Digest>(request.recording()));
+  }
+  wanted.compute = request.compute();
+  const auto facts = co_await analyser.serve(wanted);
+  v1::AnalysisReply reply;
+  if (facts) {
+    const auto encoded = services::catalogue::encode_facts(*facts);
+    reply.mutable_facts()->assign(encoded.begin(), encoded.end());
+  }
+  co_return reply;
+}
+
+}  // namespace
+
+void SharedAnalysis::serve(peers::Handlers& handlers) {
+  handlers.add<v1::AnalysisRequest>([this](const peers::Caller&, v1::AnalysisRequest wanted) {
+    return serve_analysis(parts_.analyser, std::move(wanted));
+  });
+}
+
+core::Task<std::vector<kademlia::Contact>> SharedAnalysis::nodes_of(const core::Song& song) {
+  const auto settings = parts_.settings();
+  const auto partition = placement::partition_of(song.id, settings.partition_bits);
+  const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kAnalysisLookupTimeout);
+  std::vector<kademlia::Contact> nodes;
+  for (const auto& candidate : order) {
+    if (candidate.silent) continue;
+    if (candidate.contact.id == song.source) {
+      nodes.insert(nodes.begin(), candidate.contact);
+    } else if (nodes.size() <= settings.replicas) {  // one more, whose place a new node may just have taken
+      nodes.push_back(candidate.contact);
+    }
+  }
+  co_return nodes;
+}
+
+core::Task<std::optional<core::DerivedFacts>> SharedAnalysis::request(const core::Song& song,
+                                                                      std::optional<core::Digest> recording,
+                                                                      bool compute) {
+  v1::AnalysisRequest wanted;
+  wanted.set_song(messages::bytes_of(song.id));
+  wanted.set_audio(messages::bytes_of(song.audio));
+  if (recording) wanted.set_recording(messages::bytes_of(*recording));
+  wanted.set_compute(compute);
+  const auto nodes = co_await nodes_of(song);
+  for (const auto& node : nodes) {
+    const bool is_self = node.id == parts_.directory.self().id;
+    if (is_self && compute) break;
+    if (is_self) continue;
+    const core::Deadline deadline =
+        parts_.clock.now() + (compute ? kAnalysisComputeTimeout : kAnalysisLookupTimeout);
+    const auto reply = co_await peers::call(parts_.peers, node, wanted, deadline);
+    if (!reply && reply.error().code == core::Errc::kCancelled) break;
+    if (!reply) continue;
+    if (auto facts = valid_facts(reply->facts())) co_return facts;
+  }
+  co_return std::nullopt;
+}
+
+core::Task<std::optional<core::DerivedFacts>> SharedAnalysis::delegate(const core::Song& song) {
+  return request(song, std::nullopt, true);
+}
+
+core::Task<std::optional<core::DerivedFacts>> SharedAnalysis::find(const core::Song& song,
+                                                                   std::optional<core::Digest> recording) {
+  return request(song, recording, false);
+}
+
+}  // namespace kadenza::distributed
