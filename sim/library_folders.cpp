@@ -286,6 +286,16 @@ std::optional<std::string> LibraryFolders::check_copies(const core::Song& row) {
     return !row.attachment && (host.disk.intact(row.id) || host.disk.intact(row.audio));
   };
   if (stored == 0 && !in_folder && std::ranges::none_of(world_.hosts(), can_restore)) return std::nullopt;
+  // A folder's node declines its old tags, and so neither passes them on nor leases them.
+  if (const auto release = core::release_of(row);
+      release && release->proof == core::Release::Proof::kSameAudio) {
+    auto order = world_.order_of(row.id);
+    if (world_.options().small_disks == 0) order.resize(std::min<std::size_t>(order.size(), replicas));
+    const auto declines = [&](const LibraryHost* host) {
+      return host->id == release->folder_node && !host->disk.intact(row.id);
+    };
+    if (std::ranges::any_of(order, declines)) return std::nullopt;
+  }
   if (stored + (in_folder && replicas > 1 ? 1 : 0) < world_.copies_possible(row))
     return fmt::format("has {} stored copies and {} file", stored, in_folder ? "a" : "no");
   std::size_t needed = 0;

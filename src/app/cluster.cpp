@@ -160,9 +160,29 @@ void Cluster::build_transport() {
       .addresses = [this] { return addresses(); },
       .publish =
           [this](std::string record) { return write(cluster::put_address_record(self_, std::move(record))); },
+      .compare_with = [this](kademlia::Contact member) { return exchange_->compare_with(member); },
       .port_mapping = options_.network.port_mapping,
       .relay_rate = options_.network.relay_rate});
   connectivity_->serve(handlers_);
+}
+
+void Cluster::build_admission() {
+  join_dialer_ = std::make_unique<enrolment::JoinDialer>(
+      enrolment::JoinDialer::Parts{*document_, *server_, *options_.clock, timers_, options_.blocking,
+                                   [this] { return enrolment_->addresses_to_dial(); }});
+  admission_ = std::make_unique<enrolment::Admission>(enrolment::Admission::Parts{
+      .document = *document_,
+      .accounts = std::make_shared<cluster::DocumentBook>(*document_, *exchange_, account_keys_),
+      .dialer = *join_dialer_,
+      .peers = *peers_,
+      .find_contact =
+          [this](core::NodeId id, core::Deadline deadline) {
+            peers_->reset_back_off(id);  // an earlier failure must not pass for the node's silence
+            return find_contact(id, deadline);
+          },
+      .cut_off = [this] { return cut_off(); },
+      .clock = *options_.clock,
+      .blocking = options_.blocking});
 }
 
 Result<void> Cluster::build() {
@@ -205,6 +225,7 @@ Result<void> Cluster::build() {
                                     .find_contact = find,
                                     .clock = options_.clock,
                                     .changed = [this](const auto& keys) { keys_changed(keys); }});
+  build_admission();
   KADENZA_TRY(enrolment_,
               enrolment::Enrolment::open({.files = files,
                                           .key = options_.standing.key,
@@ -223,7 +244,8 @@ Result<void> Cluster::build() {
                                               [this](identity::Certificate own) {
                                                 identity_->set_joining_certificate(std::move(own));
                                               },
-                                          .ledger = ledger_.get()}));
+                                          .ledger = ledger_.get(),
+                                          .admission = admission_.get()}));
   web_issuer_ = std::make_unique<enrolment::WebIssuer>(
       enrolment::WebIssuer::Options{.self = self_,
                                     .file = files.web_authority,
@@ -245,7 +267,7 @@ Result<void> Cluster::build() {
   server_->set_joining(joining_);
 
   enrolment::add_cluster_commands(
-      *options_.control, *enrolment_, *membership_, self_,
+      *options_.control, *enrolment_, *admission_, *membership_, self_,
       {.status = [this] { return status_->describe(); },
        .unreached = [this] { return status_->unreached(); },
        .check_removal = [this](enrolment::Member member) { return check_removal(std::move(member)); },
@@ -305,6 +327,7 @@ Result<void> Cluster::start() {
   connectivity_->start();
   loops_.spawn([this] { return keep_up(); });
   loops_.spawn([this] { return exchange_->run(); });
+  loops_.spawn([this] { return join_dialer_->run(); });
   loops_.spawn([this] { return copy_web_authority(); });
   return {};
 }

@@ -24,6 +24,7 @@
 #include "distributed/cluster/exchange.hpp"
 #include "distributed/connectivity/connectivity.hpp"
 #include "distributed/control/control_server.hpp"
+#include "distributed/enrolment/admission.hpp"
 #include "distributed/enrolment/document_membership.hpp"
 #include "distributed/enrolment/enrolment.hpp"
 #include "distributed/enrolment/key_keeper.hpp"
@@ -117,6 +118,7 @@ class Cluster final : public operations::ClusterAccess {
   core::Result<void> open_document();
   core::Result<void> build();
   void build_transport();
+  void build_admission();
   distributed::rpc::tls::TlsIdentity::IsMember member_check();
   void identity_changed(const distributed::identity::NodeIdentity& own);
   bool believes_removed_issuers() const;
@@ -156,6 +158,8 @@ class Cluster final : public operations::ClusterAccess {
       std::make_shared<services::accounts::AccountKeys>();
   std::unique_ptr<distributed::enrolment::DocumentMembership> membership_;
   std::unique_ptr<distributed::enrolment::KeyKeeper> keys_;
+  std::unique_ptr<distributed::enrolment::JoinDialer> join_dialer_;
+  std::unique_ptr<distributed::enrolment::Admission> admission_;
   std::unique_ptr<distributed::enrolment::Enrolment> enrolment_;
   std::unique_ptr<distributed::enrolment::WebIssuer> web_issuer_;
   distributed::peers::Handlers handlers_;

@@ -12,6 +12,7 @@
 #include <spdlog/spdlog.h>
 
 #include "app/systemd.hpp"
+#include "interface/sudo_advice.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -25,6 +26,17 @@ class JsonMessage final : public spdlog::custom_flag_formatter {
     out.append(quoted.data(), quoted.data() + quoted.size());
   }
   std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<JsonMessage>(); }
+};
+
+class MessageWithSudo final : public spdlog::custom_flag_formatter {
+ public:
+  void format(const spdlog::details::log_msg& message, const std::tm&, spdlog::memory_buf_t& out) override {
+    const auto text = interface::with_sudo({message.payload.data(), message.payload.size()});
+    out.append(text.data(), text.data() + text.size());
+  }
+  std::unique_ptr<custom_flag_formatter> clone() const override {
+    return std::make_unique<MessageWithSudo>();
+  }
 };
 
 /// The syslog priority, which journald reads from "<N>" at the start of a line.
@@ -52,6 +64,7 @@ void set_up_logging(core::log::Level level, interface::LogFormat format) {
   } else {
     pattern += journal ? "%v" : "%Y-%m-%d %H:%M:%S.%e %-7l %v";
   }
+  if (interface::needs_sudo()) formatter->add_flag<MessageWithSudo>('v');
   formatter->add_flag<JsonMessage>('*').add_flag<JournalPriority>('~').set_pattern(pattern);
   logger->set_formatter(std::move(formatter));
   logger->flush_on(spdlog::level::info);

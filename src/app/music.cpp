@@ -14,6 +14,7 @@
 #include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/system_timers.hpp"
+#include "distributed/analysis/shared_analysis.hpp"
 #include "distributed/catch_up/catch_up_file.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"
 #include "distributed/cluster_health.hpp"
@@ -28,9 +29,12 @@
 #include "distributed/replication_command.hpp"
 #include "distributed/rpc/secure_random.hpp"
 #include "distributed/search/cluster_search.hpp"
+#include "distributed/seed_command.hpp"
 #include "distributed/song_holders.hpp"
 #include "distributed/streaming/song_cache.hpp"
+#include "distributed/uplink_command.hpp"
 #include "services/library/local_library.hpp"
+#include "services/library/scrub/local_scrub.hpp"
 #include "services/library/song_store.hpp"
 
 namespace kadenza::app {
@@ -94,6 +98,7 @@ struct Music::Parts {
   std::unique_ptr<Member> member;
   std::unique_ptr<MemberUpkeep> upkeep;
   std::unique_ptr<search::ClusterSearch> searcher;
+  std::unique_ptr<SharedAnalysis> analysis;
   std::unique_ptr<DistributedLibrary> library;
   std::unique_ptr<cluster::ClusterAccounts> accounts;
   std::unique_ptr<MemberBook> members;
@@ -129,6 +134,10 @@ Result<void> Music::Parts::open() {
                       .can_read_audio = std::move(can_read_audio),
                       .superseded = [this] { return options.local.songs().superseded(); },
                       .check_health = [this] { return health->check(); }});
+  add_seed_commands(options.cluster.control(),
+                    {*member, options.local.songs(), options.local.rows(), clock, options.blocking});
+  add_uplink_command(options.cluster.control(), {member->holder().uplink(), options.data, clock,
+                                                 options.blocking, [this] { member->request_repair(); }});
   add_replication_command(options.cluster.control(), {*member, options.cluster.document(),
                                                       options.cluster.exchange(), options.blocking});
   return {};
@@ -169,8 +178,10 @@ Result<void> Music::Parts::open_member() {
       .grace = options.grace,
       .repair = {.schedule = {.promise = kPromisedGraces * options.grace},
                  .bytes_per_second = options.repair_rate,
+                 .scrubbed_per_second = 0,  // the library has its own scrub
                  .scrub_every = options.scrub_every,
-                 .retention = retention},
+                 .retention = retention,
+                 .is_deferred = options.is_deferred},
       .is_member = [&document](const core::NodeId& id) { return may_store(*document.view(), id); },
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
       .quorum_advice =
@@ -196,6 +207,10 @@ Result<void> Music::Parts::open_member() {
   upkeep = std::make_unique<MemberUpkeep>(
       MemberUpkeep::Parts{*member, document, options.cluster.exchange(), clock, options.blocking});
   open_search();
+  analysis = std::make_unique<SharedAnalysis>(
+      SharedAnalysis::Parts{options.local.analyser(), member->directory(), options.cluster.peers(), clock,
+                            [this] { return member->settings(); }});
+  analysis->serve(options.cluster.handlers());
   library = std::make_unique<DistributedLibrary>(options.local, member->replicator(), member->remote_songs(),
                                                  *searcher, member->catch_up());
   return {};
@@ -247,7 +262,11 @@ void Music::Parts::open_view() {
     return song_holders(id, options.local.songs(), member->replicas(), member->directory(),
                         member->settings(), deadline);
   };
-  above.repair = [this] { return member->repair_state(); };
+  above.repair = [this] {
+    auto state = member->repair_state();
+    options.local.scrub().status().copy_to(state);
+    return state;
+  };
   above.search = [this] { return searcher->state(); };
   above.has_quorum = [this] { return member->documents().has_quorum(); };
   above.refusals = [this] { return options.cluster.refusals(); };
@@ -366,17 +385,23 @@ Result<std::unique_ptr<Music>> Music::open(Options options) {
 void Music::start() {
   parts_->member->start();
   parts_->searcher->start();
+  parts_->options.local.analyser().share_with(*parts_->analysis);
   parts_->members->start();
 }
 
 Task<void> Music::stop() {
   co_await parts_->members->stop();
+  co_await parts_->options.local.analyser().stop();
   co_await parts_->searcher->stop();
   co_await parts_->member->stop();
 }
 
 core::MusicLibrary& Music::library() {
   return *parts_->library;
+}
+
+const transfer::Uplink& Music::uplink() {
+  return parts_->member->holder().uplink();
 }
 
 void Music::evict(const core::Song& row) {

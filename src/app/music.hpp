@@ -27,6 +27,9 @@ class Documents;
 namespace kadenza::distributed::rpc {
 class KademliaDriver;
 }
+namespace kadenza::distributed::transfer {
+class Uplink;
+}
 namespace kadenza::services::accounts {
 class PasswordAccounts;
 }
@@ -60,6 +63,7 @@ class Music {
     boost::asio::any_io_executor blocking;
     const core::Clock* clock = nullptr;
     std::function<void()> on_drained;  ///< all that this node held is kept by others: it may end
+    std::function<bool(std::uint64_t)> is_deferred;  ///< as in SongRepair::Options
   };
 
   /// Adds its methods to the cluster's, which must not serve yet. Blocking.
@@ -75,6 +79,7 @@ class Music {
   /// Drops what was cached of this row's file while it played through this node. Blocking; any thread.
   void evict(const core::Song& row);
   core::Network& network();
+  const distributed::transfer::Uplink& uplink();
   /// On any thread.
   core::Task<core::Result<core::LibraryHealth>> check_health();
   distributed::documents::Documents& documents();

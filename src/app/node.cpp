@@ -37,6 +37,7 @@
 #include "core/system_timers.hpp"
 #include "distributed/control/account_commands.hpp"
 #include "distributed/documents/copies.hpp"
+#include "distributed/member_upkeep.hpp"
 #include "distributed/notices/exchange.hpp"
 #include "middleware/token_store.hpp"
 #include "operations/doctor/doctor.hpp"
@@ -46,15 +47,19 @@
 #include "operations/https/https.hpp"
 #include "operations/https/public_urls.hpp"
 #include "operations/joining/finish.hpp"
+#include "operations/joining/reverse_join.hpp"
 #include "operations/joining/standing.hpp"
+#include "operations/joining/successor.hpp"
 #include "operations/scrobbling.hpp"
 #include "operations/storage/ballast.hpp"
 #include "operations/storage/data_folder.hpp"
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/user_manager.hpp"
 #include "services/blobs/blob_store.hpp"
+#include "services/folders/restore/restore_state.hpp"
 #include "services/formats/song_limits.hpp"
 #include "services/library/local_library.hpp"
+#include "services/library/scrub/local_scrub.hpp"
 #include "services/listeners/eraser.hpp"
 #include "services/transcoding/sandbox_transcoder.hpp"
 #include "views/http_server.hpp"
@@ -196,13 +201,16 @@ struct Node::Parts {
   std::unique_ptr<services::accounts::LocalAccounts> own_accounts;  ///< none: the cluster's
   std::unique_ptr<NodeNetwork> network;                             ///< none: --standalone
   std::unique_ptr<Cluster> cluster;                                 ///< likewise
-  std::unique_ptr<Music> music;                                     ///< likewise
-  std::unique_ptr<operations::Domain> cluster_domain;               ///< likewise
+  std::shared_ptr<services::folders::DeferredFiles> deferred_files =
+      std::make_shared<services::folders::DeferredFiles>();
+  std::unique_ptr<Music> music;                        ///< likewise
+  std::unique_ptr<operations::Domain> cluster_domain;  ///< likewise
   std::unique_ptr<services::accounts::UserManager> users;
   core::SystemTimers timers;
   std::unique_ptr<services::listeners::Eraser> eraser;
   std::unique_ptr<core::Background> erasing;
   bool began_cluster = false;
+  bool is_new_successor = false;
   std::unique_ptr<PersonalData> personal_data;
   std::unique_ptr<distributed::notices::Exchange> notices;  ///< none: --standalone
   std::unique_ptr<operations::Scrobbling> scrobbling;
@@ -274,6 +282,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   }
   KADENZA_TRY_VOID(open_folders(options));
   KADENZA_TRY_VOID(start_control(options));
+  library->scrub().start(options.scrub_every);
   ballast.emplace(options.data);
   KADENZA_TRY_VOID(wait_for(https->prepare()));
   KADENZA_TRY_VOID(start_http(options));
@@ -305,6 +314,7 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   const auto contents = [&] { return wait_for(operations::contents_of(*library, options.data)); };
   KADENZA_TRY(auto standing, operations::take_standing(*options.network, options.data, clock, contents));
   began_cluster = standing.how == distributed::enrolment::Standing::How::kBegan;
+  is_new_successor = options.network->join && operations::is_marked_as_successor(options.data);
   KADENZA_TRY(network, NodeNetwork::start({.network = *options.network,
                                            .id = standing.key->id(),
                                            .keys = standing.keys.cluster,
@@ -330,8 +340,11 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   // The founder's configuration file may still have the numbers from before `kadenza cluster replication`.
   if (!agreed->quorum_change.empty()) expected.replicas = expected.write_quorum = std::nullopt;
   KADENZA_TRY_VOID(operations::check_confirmed(expected, agreed->settings));
+  wait_for(operations::reconnect_issuer(*options.network, options.data, *cluster));
   KADENZA_TRY_VOID(wait_for(operations::finish_join(options.data, *library, *cluster, clock)));
   KADENZA_TRY_VOID(open_https(options));
+  if (services::folders::has_restores(options.data / "folders")) deferred_files->defer_all();
+  auto is_deferred = std::bind_front(&services::folders::DeferredFiles::contains, deferred_files);
   KADENZA_TRY(music, Music::open({.cluster = *cluster,
                                   .local = *library,
                                   .kademlia = network->kademlia(),
@@ -346,7 +359,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                   .io = io.get_executor(),
                                   .blocking = blocking.get_executor(),
                                   .clock = &clock,
-                                  .on_drained = on_drained}));
+                                  .on_drained = on_drained,
+                                  .is_deferred = is_deferred}));
   cluster_domain = std::make_unique<operations::Domain>(operations::Domain::Parts{
       *cluster, music->network(), accounts(), options, io.get_executor(), blocking.get_executor(), clock});
   start_eraser();
@@ -447,7 +461,9 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
       .first_admin = first_admin,
       .on_held = [this] { folders_held = true; }};
   if (music) context.check_caught_up = [this] { return music->check_caught_up(); };
-  context.scrub_every = options.scrub_every;
+  context.deferred_files = deferred_files;
+  if (cluster) context.members = [this] { return distributed::member_names(*cluster->document().view()); };
+  context.scrub_passes = [this] { return library->scrub().status().passes; };
   context.users = [this] {
     std::vector<std::string> keys;
     for (const auto& user : accounts().book().users()) keys.push_back(user.key());
@@ -458,7 +474,8 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
     if (has_transcoder) transcoder->evict(row.audio);
   };
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
-  folders = std::make_unique<operations::LibraryFolders>(std::move(service));
+  folders =
+      std::make_unique<operations::LibraryFolders>(std::move(service), music ? &music->uplink() : nullptr);
   folders->add_commands(control);
   wait_for(folders->start());
   return {};
@@ -575,9 +592,10 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   has_transcoder = true;
   dependencies.users = users.get();
   if (cluster) {
-    dependencies.invite_node = [this](std::string name,
+    dependencies.invite_node = [this](std::string name, std::optional<std::string> user,
                                       std::chrono::seconds lifetime) -> core::Task<Result<std::string>> {
       boost::json::object params{{"name", name}, {"expires_seconds", lifetime.count()}};
+      if (user) params["friend"] = *user;
       KADENZA_CO_TRY(const auto invitation, co_await control.call("invite", std::move(params)));
       co_return boost::json::serialize(invitation);
     };
@@ -659,6 +677,15 @@ std::optional<std::string> Node::network_endpoint() const {
 
 bool Node::began_cluster() const {
   return parts_->began_cluster;
+}
+
+bool Node::is_new_successor() const {
+  return parts_->is_new_successor;
+}
+
+std::string Node::admin_name() const {
+  const auto admin = parts_->accounts().book().host_admin();
+  return admin ? admin->login() : std::string(services::accounts::kFirstUser);
 }
 
 std::optional<std::string> Node::take_generated_password() {

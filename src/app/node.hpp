@@ -34,7 +34,11 @@ class Node {
   std::optional<std::string> network_endpoint() const;
   /// This start made it the first node of a new cluster.
   bool began_cluster() const;
-  /// The first user's generated password, on the very first start only; also when the rest of that start
+  /// It was started with a join token, and has inherited the folders of the node that it replaces.
+  bool is_new_successor() const;
+  /// The login name of the account as which the host's commands act. Once it has a generated password.
+  std::string admin_name() const;
+  /// That account's generated password, on the very first start only; also when the rest of that start
   /// failed.
   std::optional<std::string> take_generated_password();
 

@@ -45,8 +45,8 @@ void raise_descriptor_limit() {
 
 void show_generated_password(Node& node) {
   if (const auto password = node.take_generated_password()) {
-    fmt::print("{}\n",
-               trf("First start: log in as admin with the password {} (it is not shown again).", *password));
+    fmt::print("{}\n", trf("First start: log in as {} with the password {} (it is not shown again).",
+                           node.admin_name(), *password));
   }
 }
 
@@ -66,6 +66,11 @@ void announce(Node& node, const std::filesystem::path& data) {
                                                  data.string()));
   }
   show_generated_password(node);
+  if (node.is_new_successor()) {
+    say(interface::is_service_folder(data)
+            ? interface::tr("Next, restore the old node's folders: sudo kadenza folder restore")
+            : trf("Next, restore the old node's folders: kadenza folder restore --data {}", data.string()));
+  }
 }
 
 void announce_in_json(Node& node, const core::Result<void>& started) {
@@ -78,7 +83,10 @@ void announce_in_json(Node& node, const core::Result<void>& started) {
   } else {
     answer["error"] = interface::error_json(started.error());
   }
-  if (const auto password = node.take_generated_password()) answer["admin_password"] = *password;
+  if (const auto password = node.take_generated_password()) {
+    answer["admin_user"] = node.admin_name();
+    answer["admin_password"] = *password;
+  }
   fmt::print("{}\n", boost::json::serialize(answer));
 }
 

@@ -1,3 +1,4 @@
+add_subdirectory(analysis)
 add_subdirectory(catalogue)
 add_subdirectory(catch_up)
 add_subdirectory(cluster)
@@ -17,6 +18,7 @@ add_subdirectory(replication)
 add_subdirectory(rpc)
 add_subdirectory(search)
 add_subdirectory(streaming)
+add_subdirectory(transfer)
 
 # What a node does for the others, whatever carries the calls: the simulator runs it.
 kadenza_library(kadenza_distributed_member
@@ -27,4 +29,6 @@ kadenza_library(kadenza_distributed_member
 kadenza_library(kadenza_distributed
   SOURCES cluster_health.cpp
           distributed_library.cpp drain_command.cpp kademlia_routing.cpp network_view.cpp replication_command.cpp
-  LINK kadenza_distributed_member kadenza_distributed_control kadenza_distributed_rpc kadenza_services_library kadenza_core)
+          seed_command.cpp uplink_command.cpp
+  LINK kadenza_distributed_analysis kadenza_distributed_member kadenza_distributed_control kadenza_distributed_rpc
+       kadenza_services_library kadenza_core_json kadenza_core)

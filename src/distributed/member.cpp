@@ -49,7 +49,7 @@ Member::Member(Parts parts)
       replicas_(peers_),
       demand_(parts_.clock, settings_),
       holder_({parts_.songs, offers_, replicas_, parts_.clock, parts_.timers, parts_.blocking, parts_.cache,
-               directory_.get(), &demand_}),
+               directory_.get(), &demand_, &parts_.rows}),
       catalogue_(catalogue::SharedCatalogue::create(
           {.executor = parts_.executor,
            .rows = parts_.rows,

@@ -96,6 +96,7 @@ class Member {
   /// Calls whose outcomes the directory learns from.
   peers::Peers& peers() noexcept { return peers_; }
   streaming::Replicas& replicas() noexcept { return replicas_; }
+  replication::Holder& holder() noexcept { return holder_; }
   catalogue::SharedCatalogue& shared_catalogue() const noexcept { return *catalogue_; }
   const std::shared_ptr<replication::Replicator>& replicator() const noexcept { return replicator_; }
   const std::shared_ptr<streaming::RemoteSongs>& remote_songs() const noexcept { return remote_songs_; }

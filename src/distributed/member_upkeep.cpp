@@ -68,6 +68,13 @@ core::Message quorum_advice(core::Message refusal, const cluster::View& view,
   }
   if (offline.empty()) return refusal;
   const std::string names = fmt::format("{}", fmt::join(offline, ", "));
+  if (const auto* own = view.find(directory.self().id);
+      online == 0 && own != nullptr && own->record.no_replicas) {
+    return core::message("no_storing_node_online",
+                         "This node stores no songs (--no-replicas), so an upload needs another node, even "
+                         "with --allow-unreplicated. Start or reconnect one of these: {}.",
+                         names);
+  }
   if (online == 0 || online >= view.settings.write_quorum)
     return core::message("start_offline_nodes", "{}. Offline: {}. Start the missing nodes", refusal, names);
   if (view.feature_level >= core::kHolds) {

@@ -13,11 +13,13 @@ kadenza_library(kadenza_interface
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
           folder/folder_command.cpp folder/folder_view.cpp folder/restore_command.cpp folder/restore_target.cpp
+          folder/folder_restore.cpp folder/restore_reporter.cpp folder/restore_selection.cpp
           importing/history_sender.cpp importing/import_command.cpp importing/import_files.cpp importing/import_view.cpp
           importing/navidrome_database.cpp importing/navidrome_import.cpp importing/subsonic_server.cpp
           listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
           upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/report.cpp
-          health_command.cpp stopped_node.cpp
+          health_command.cpp stopped_node.cpp sudo_advice.cpp
+          folder/seed_command.cpp uplink_command.cpp
           domain_command.cpp link_scope.cpp qr_code.cpp scrobble_command.cpp
           upload/dry_run.cpp upload/file_memory.cpp upload/playlists.cpp upload/folder_groups.cpp upload/planner.cpp upload/retry.cpp upload/sender.cpp upload/upload_cache.cpp
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp

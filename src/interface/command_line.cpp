@@ -15,6 +15,7 @@
 #include "interface/replication_command.hpp"
 #include "interface/scrobble_command.hpp"
 #include "interface/trash/trash_command.hpp"
+#include "interface/uplink_command.hpp"
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
@@ -88,6 +89,7 @@ CommandLine::CommandLine(const std::string& version)
   add_serve();
   add_upload();
   add_folder_command(*this);
+  add_uplink_command(*this);
   add_search();
   add_get();
   add_library_export();
@@ -476,6 +478,20 @@ void CommandLine::add_cluster() {
       ->type_name(tr("TIME"))
       ->capture_default_str();
   invite->add_option("--name", invite_options.name, tr("Name of the new node"))->type_name(tr("NAME"));
+  invite->add_option("--friend")
+      ->description(tr("For a friend, who gets an account with this name"))
+      ->type_name(tr("NAME"));
+  invite->add_option("--replace")
+      ->description(tr("For a machine that takes over this dead node's name, account and folders"))
+      ->type_name(tr("NODE"))
+      ->excludes("--friend", "--name");
+  invite
+      ->add_flag("--yes", removal_confirmed,
+                 tr("Replace it even if data would be lost or no majority is online"))
+      ->needs("--replace");
+  invite->add_option("--address")
+      ->description(tr("Connect to the new machine there, if it cannot reach this node"))
+      ->type_name(tr("HOST:PORT"));
   add_node_options(*invite);
   add_members_and_issuers();
   add_authority();

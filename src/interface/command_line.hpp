@@ -225,7 +225,7 @@ class CommandLine {
     std::string grace = "15m";
     std::string repair_rate = "20MB";
     std::string search_index = "1GB";
-    std::string scrub_every = "7d";
+    std::string scrub_every = "30d";
     std::string public_url;
     bool https = false;
     std::vector<std::string> https_names;

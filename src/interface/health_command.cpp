@@ -56,6 +56,24 @@ void print_node_health(Console& console, const boost::json::value& health) {
   table.print(console, 0);
 }
 
+void print_scrub(Console& console, const boost::json::value& scrub) {
+  if (!scrub.is_object()) return;  // an older node
+  const std::string since = core::json_text(scrub, "verified_since");
+  const auto percent =
+      static_cast<int>(100 * core::json_number_as<double>(core::json_member(scrub, "progress")).value_or(0));
+  console.out
+      << '\n'
+      << (since.empty()
+              ? trf("Not all files of this node have been checked for corruption yet. The scrub is at {} %.",
+                    percent)
+              : trf("All files of this node have been checked for corruption since {}. The scrub is at {} %.",
+                    since.substr(0, since.find('T')), percent))
+      << '\n';
+  if (const auto skipped = core::json_number(scrub, "skipped"); skipped > 0)
+    console.out << trf("Files that the last scrub could not read: {}. Run “kadenza doctor”.", skipped)
+                << '\n';
+}
+
 void print_song_set(Console& console, const boost::json::value& set, const std::string& heading) {
   const auto count = core::json_number(set, "count");
   if (count == 0) return;
@@ -96,6 +114,7 @@ ExitCode run_health(const CommandLine& line, Console& console) {
   } else {
     print_copy_counts(console, *health);
     print_node_health(console, *health);
+    print_scrub(console, core::json_member(*health, "scrub"));
     print_song_set(console, health->at("lost"),
                    tr("Lost songs. If you still have their disk, mount it and restart its node. Otherwise "
                       "upload them again, or remove them with “kadenza song remove ID”:"));

@@ -7,10 +7,11 @@ kadenza_library(kadenza_operations
     doctor/checks.cpp doctor/doctor.cpp
     domain/certifier.cpp domain/code_relay.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp
     domain/publisher.cpp domain/store.cpp domain/web_client.cpp
-    folders/library_folders.cpp
+    folders/library_folders.cpp folders/restore_commands.cpp folders/uplink_verdict.cpp
     health/cluster_status.cpp health/health_monitor.cpp health/member_probe.cpp
     https/https.cpp https/public_urls.cpp
     joining/detach.cpp joining/finish.cpp joining/pending.cpp joining/preview.cpp joining/saved_cluster.cpp joining/standing.cpp
+    joining/reverse_join.cpp joining/successor.cpp
     scrobbling.cpp
     storage/ballast.cpp storage/data_folder.cpp
   LINK

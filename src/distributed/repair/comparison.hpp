@@ -43,6 +43,9 @@ class TreeComparison {
     const core::Clock& clock;
     std::size_t limit = 0;                               ///< of missing songs
     std::function<bool(const core::SongId&)> postponed;  ///< not reported as missing; none: all are
+    const HeldCopies* declined = nullptr;                ///< compared as if they were held
+    /// Takes out what shall not count towards the limit. May be empty.
+    std::function<core::Task<void>(Differences&)> filter = {};
   };
   explicit TreeComparison(Parts parts) : parts_(std::move(parts)) {}
 
@@ -65,6 +68,7 @@ class TreeComparison {
 
 /// The other side of it. `shared`: the partitions that this node compares with the caller.
 core::Result<v1::CompareReply> answer_comparison(const v1::CompareRequest& request, const HeldCopies& held,
-                                                 HeldCopies::Chosen shared);
+                                                 HeldCopies::Chosen shared,
+                                                 const HeldCopies* declined = nullptr);
 
 }  // namespace kadenza::distributed::repair

@@ -44,12 +44,16 @@ core::Task<Result<v1::KeepReply>> Custody::serve(peers::Caller caller, v1::KeepR
   v1::KeepReply reply;
   reply.set_promise_ms(static_cast<std::uint32_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(parts_.promises.time()).count()));
+  DeclinedCopies::Reasons declined;
+  if (parts_.declined != nullptr && !request.leaving()) declined = co_await parts_.declined->among(songs);
   std::map<placement::Partition, bool> mine;
   for (const auto& song : songs) {
     const auto partition = placement::partition_of(song.version.id, parts_.settings.partition_bits);
     const auto [known, is_new] = mine.try_emplace(partition, false);
     if (is_new) known->second = co_await keeps(partition, instead_of, caller.deadline);
-    reply.add_songs(known->second ? answer(song, caller.id) : v1::NOT_A_HOLDER);
+    // NO_ROOM would have a declined copy sent to a fallback replica.
+    const bool wanted = known->second && !declined.contains(song.version.id);
+    reply.add_songs(wanted ? answer(song, caller.id) : v1::NOT_A_HOLDER);
   }
   co_return reply;
 }

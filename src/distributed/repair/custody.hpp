@@ -17,6 +17,7 @@
 #include "distributed/peers/handlers.hpp"
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/branch.hpp"
+#include "distributed/repair/declined_copies.hpp"
 #include "distributed/repair/held_copies.hpp"
 #include "distributed/repair/pace.hpp"
 #include "distributed/repair/promises.hpp"
@@ -48,6 +49,7 @@ class Custody {
     std::function<core::Task<void>(kademlia::Contact, HeldCopy)> copy;
     /// Called when this node's copy of a song that the other node hands off cannot be verified.
     std::function<void(const core::SongId&, const kademlia::Contact&)> on_unverified = {};
+    DeclinedCopies* declined = nullptr;  ///< taken only from a node that drains
   };
   explicit Custody(Parts parts) : parts_(std::move(parts)) {}
 

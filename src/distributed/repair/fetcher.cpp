@@ -62,7 +62,8 @@ core::Task<Result<std::uint64_t>> Fetcher::fetch_beside_reference(HeldCopy wante
   if (held_song(ours->song).version != wanted.version) co_return co_await fetch(wanted, source);
   auto sources = co_await sources_of(ours->song, source);
   KADENZA_CO_TRY_VOID(co_await parts_.holder.mend(*ours, std::move(sources),
-                                                  parts_.clock.now() + kStartTimeout, parts_.replicas));
+                                                  parts_.clock.now() + kStartTimeout, parts_.replicas,
+                                                  transfer::Traffic::kBackground));
   co_return ours->song.size;
 }
 
@@ -93,7 +94,7 @@ core::Task<Result<void>> Fetcher::mend(core::SongId id, std::optional<kademlia::
   if (offered && std::ranges::find(sources, offered->id, &kademlia::Contact::id) == sources.end())
     sources.push_back(*offered);
   auto mended = co_await parts_.holder.mend(**record, std::move(sources), parts_.clock.now() + kStartTimeout,
-                                            parts_.replicas);
+                                            parts_.replicas, transfer::Traffic::kUrgent);
   // A source said so that lacks the song; this node holds it.
   if (!mended && mended.error().code == Errc::kNotFound) mended.error().code = Errc::kUnavailable;
   co_return mended;

@@ -77,6 +77,12 @@ ReferencedCopies::Kind ReferencedCopies::kind(const core::SongId& id) const {
   return failed ? Kind::kUnavailable : entry.kind;
 }
 
+bool ReferencedCopies::is_current(const core::SongId& id) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = entries_.find(id);
+  return found != entries_.end() && found->second.kind == Kind::kCounted && found->second.current;
+}
+
 core::Task<bool> ReferencedCopies::refresh() {
   bool idle = false;
   {
@@ -142,8 +148,8 @@ core::Task<void> ReferencedCopies::resolve(std::vector<core::SongId> ids) {
     auto& entry = found->second;
     const auto row = by_id.find(ids[i]);
     // A record that has lost its id to other audio is this node's alone, until the winner takes its place.
-    const bool current = row != by_id.end() && row->second->audio == entry.audio;
-    entry.source = current ? row->second->source : parts_.directory.self().id;
+    entry.current = row != by_id.end() && row->second->audio == entry.audio;
+    entry.source = entry.current ? row->second->source : parts_.directory.self().id;
     entry.stored = (*stored)[i];
     entry.resolved = true;
   }

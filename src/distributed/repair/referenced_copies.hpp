@@ -57,6 +57,8 @@ class ReferencedCopies {
   /// The readable references that do not count. Each may be the song's last copy all the same.
   std::vector<HeldCopy> uncounted() const;
   Kind kind(const core::SongId& id) const;
+  /// Whether the song's row names a file that is readable in a folder here.
+  bool is_current(const core::SongId& id) const;
   /// Whether this node has only a reference to the song's file, or has not classified it yet.
   bool is_reference(const core::SongId& id) const { return kind(id) != Kind::kStored; }
 
@@ -69,6 +71,7 @@ class ReferencedCopies {
     Kind kind = Kind::kPending;
     bool resolved = false;  ///< `source` and `stored` are current
     bool stored = false;
+    bool current = false;    ///< the row has this audio
     bool of_folder = false;  ///< a folder's hold, whose source is that folder's node and no other
   };
 

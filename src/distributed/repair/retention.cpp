@@ -19,7 +19,8 @@ bool Retention::retains(const placement::Order& order, const core::NodeId& self)
 }
 
 void Retention::note_confirmed(const RowVersion& song, const Duty& duty) {
-  confirmed_[song.id] = {duty.keepers, clock_.now() + recheck_, song.version};
+  confirmed_.erase(song.id);
+  if (!duty.keepers.empty()) confirmed_[song.id] = {duty.keepers, clock_.now() + recheck_, song.version};
 }
 
 bool Retention::is_confirmed(const RowVersion& song, const Duty& duty) const {

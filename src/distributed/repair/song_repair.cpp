@@ -40,6 +40,10 @@ constexpr auto kCopyingPerRound = std::chrono::minutes(1);
 /// the uplink. It moves on after some rounds even if they are not confirmed.
 constexpr std::size_t kBackupWindow = 1024;
 constexpr unsigned kRoundsPerBackupWindow = 4;
+/// A round compares every file that a backup still lacks, for days. The replicas pull at their own pace, so
+/// beyond this many files, each adds to the pause after a round.
+constexpr std::ptrdiff_t kBacklogWithoutPause = 10'000;
+constexpr core::Duration kPausePerBackloggedFile = std::chrono::milliseconds(2);
 
 std::function<core::Duration()> served_by(const replication::Holder& holder) {
   return [&holder] { return holder.served(); };
@@ -53,25 +57,25 @@ SongRepair::SongRepair(Parts parts)
       duties_(parts_.directory, parts_.settings),
       copying_(parts_.clock, parts_.timers, parts_.options.bytes_per_second, served_by(parts_.holder)),
       reading_(parts_.clock, parts_.timers, parts_.options.bytes_per_second, served_by(parts_.holder)),
-      scrubbing_(parts_.clock, parts_.timers, parts_.options.scrubbed_per_second, served_by(parts_.holder)),
       paced_(parts_.peers, copying_, parts_.clock),
       records_(parts_.peers, true),
       replicas_(paced_, true),
       fetcher_({parts_.holder, parts_.songs, parts_.directory, records_, replicas_, parts_.clock,
                 parts_.settings}),
       mender_(fetcher_, book_, parts_.clock, parts_.timers),
-      scrubber_({parts_.songs, held_, scrubbing_, book_, parts_.clock, parts_.timers, parts_.random,
-                 parts_.options.scrub_every}),
       promises_(parts_.clock, parts_.options.schedule.promise),
       referenced_({parts_.songs.references(), parts_.rows, parts_.directory, held_, promises_, parts_.clock,
                    parts_.grace}),
+      declined_({parts_.rows, parts_.directory, held_, referenced_, parts_.clock,
+                 parts_.settings.partition_bits, parts_.grace, parts_.options.is_deferred}),
       custody_(
           {parts_.directory, held_, referenced_, promises_, parts_.songs, reading_, parts_.clock,
            parts_.timers, parts_.settings,
            [this](kademlia::Contact source, HeldCopy song) -> core::Task<void> {
              (void)co_await copy(source, song);
            },
-           [this](const core::SongId& id, const kademlia::Contact& source) { mender_.offer(id, source); }}),
+           [this](const core::SongId& id, const kademlia::Contact& source) { mender_.offer(id, source); },
+           &declined_}),
       handoff_source_({parts_.directory, parts_.peers, parts_.songs, held_, book_, parts_.clock, parts_.rows,
                        promises_, [this](const core::SongId& id) { return hand_over_.is_safe(id); }}),
       hand_over_({parts_.directory, handoff_source_, promises_, parts_.clock, parts_.settings}),
@@ -88,7 +92,7 @@ void SongRepair::add_methods(peers::Handlers& handlers) {
           background_.spawn([this, id = caller.id] { return note_disk_change(id); });
         // Without its disk this node shows no songs. The others offer them, get NO_ROOM and turn to the next.
         if (!core::is_readable(parts_.songs.disk().state)) co_return answer_comparison(request, held_, {});
-        co_return answer_comparison(request, held_, *duties_.shared_with(caller.id));
+        co_return answer_comparison(request, held_, *duties_.shared_with(caller.id), declined_.of(caller.id));
       });
   handlers.add<v1::KeepRequest>([this](peers::Caller caller, v1::KeepRequest request) {
     return custody_.serve(caller, std::move(request));
@@ -100,6 +104,7 @@ void SongRepair::start() {
                           [this](const core::Song& song) {
                             referenced_.note(song);
                             held_.put(song);
+                            declined_.forget(song);
                             if (const auto hold = core::Hold::of(song)) {
                               promises_.stored_hold(held_song(song).version, hold->song);
                             } else {
@@ -112,11 +117,7 @@ void SongRepair::start() {
                             doubt_file_of(id);
                             mender_.note(id);
                           },
-                      .removed =
-                          [this](const core::Song& song) {
-                            if (referenced_.note_removed(song)) occasions_.note_write();
-                            held_.erase(held_song(song).version);
-                          },
+                      .removed = [this](const core::Song& song) { note_removed(song); },
                       .disk_changed = [this] { occasions_.request_round(); },
                       .referenced =
                           [this](const core::Song& song) {
@@ -127,6 +128,24 @@ void SongRepair::start() {
   background_.spawn([this] { return run(); });
   background_.spawn([this] { return mender_.run(); });
   background_.spawn([this] { return custody_.run(); });
+}
+
+void SongRepair::note_removed(const core::Song& song) {
+  if (referenced_.note_removed(song)) {
+    declined_.note_gone(song);
+    // If the file returns to its folder, the replicas may have deleted their copies meanwhile.
+    background_.spawn([this, version = held_song(song).version]() -> core::Task<void> {
+      const Duty nobody;
+      retention_.note_confirmed(version, nobody);
+      co_return;
+    });
+    occasions_.note_write();
+  }
+  held_.erase(held_song(song).version);
+  if (lacks_space_.exchange(false)) {
+    space_freed_ = true;
+    occasions_.note_write();
+  }
 }
 
 /// A song and its holds share one file, so none of them may be leased once it is found corrupt.
@@ -185,17 +204,25 @@ core::Task<void> SongRepair::load() {
 
 core::Task<void> SongRepair::run() {
   co_await load();
-  background_.spawn([this] { return scrubber_.run(); });
+  const services::library::ScrubOptions scrub{parts_.options.scrub_every, parts_.options.scrubbed_per_second};
+  if (scrub.bytes_per_second > 0)
+    background_.spawn(
+        [this, scrub] { return scrub_store(parts_.songs, book_, parts_.clock, parts_.timers, scrub); });
   while (true) {
     auto others = occasions_.begin();
     if (occasions_.members_changed()) mender_.retry_now();
     auto round = co_await compare_with(std::move(others));
     const bool moves = co_await hand_over(round);
     const bool at_once = round.more;
+    const auto backlog = std::ranges::count_if(
+        round.lacking, [this](const auto& song) { return referenced_.is_reference(song.first); });
+    const auto rest = std::min((backlog - kBacklogWithoutPause) * kPausePerBackloggedFile,
+                               parts_.options.schedule.interval);
     note(std::move(round));
     if (at_once) {
       occasions_.go_on();
     } else {
+      if (rest > core::Duration::zero()) co_await parts_.timers.sleep_until(parts_.clock.now() + rest);
       co_await occasions_.wait(moves);
     }
   }
@@ -203,7 +230,10 @@ core::Task<void> SongRepair::run() {
 
 core::Task<SongRepair::Round> SongRepair::compare_with(std::vector<kademlia::Contact> others) {
   const bool lost_reference = co_await referenced_.refresh();
-  co_await duties_.renew(held_.partitions(), parts_.clock.now() + kOrderTime);
+  const bool undecided = co_await declined_.refresh();
+  if (undecided) occasions_.note_write();
+  if (space_freed_.exchange(false)) postponed_.clear();
+  co_await duties_.renew(declined_.partitions(), parts_.clock.now() + kOrderTime);
   Round round;
   const auto disk = parts_.songs.disk().state;
   if (std::exchange(disk_readable_, core::is_readable(disk)) != core::is_readable(disk) || lost_reference)
@@ -237,7 +267,9 @@ core::Task<void> SongRepair::compare_with(kademlia::Contact other, Round& round)
        .shared = *shared,
        .clock = parts_.clock,
        .limit = kSongsPerRound,
-       .postponed = [this](const core::SongId& id) { return is_postponed(id); }});
+       .postponed = [this](const core::SongId& id) { return is_postponed(id); },
+       .declined = declined_.of(other.id),
+       .filter = [this, id = other.id](Differences& so_far) { return declined_.filter(id, so_far); }});
   auto found = co_await comparison.with(other);
   if (!found) {
     core::log::debug("cannot compare songs with node {}: {}", other.id.text(), found.error().detail);
@@ -301,6 +333,7 @@ core::Task<void> SongRepair::fetch_all(kademlia::Contact source, Wanted& wanted,
 }
 
 core::Task<void> SongRepair::fetch_one(kademlia::Contact source, HeldCopy wanted, Round& round) {
+  if (parts_.options.is_deferred(wanted.version.version)) co_return;  // since the comparison
   const auto copied = co_await copy(source, wanted);
   if (copied == 0) co_return;
   round.more = true;
@@ -331,7 +364,10 @@ core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wa
   }
   if (!copied) {
     core::log::debug("song {} cannot be copied yet: {}", wanted.version.id.text(), copied.error().detail);
-    if (copied.error().code == core::Errc::kNoSpace) custody_.note_no_room();
+    if (copied.error().code == core::Errc::kNoSpace) {
+      custody_.note_no_room();
+      lacks_space_ = true;
+    }
     book_.write([](auto& state) { ++state.copies_failed; });
     co_return 0;
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -23,6 +24,7 @@
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/comparison.hpp"
 #include "distributed/repair/custody.hpp"
+#include "distributed/repair/declined_copies.hpp"
 #include "distributed/repair/duties.hpp"
 #include "distributed/repair/fetcher.hpp"
 #include "distributed/repair/hand_over.hpp"
@@ -51,10 +53,11 @@ class SongRepair {
  public:
   struct Options {
     Schedule schedule;
-    std::uint64_t bytes_per_second = 20'000'000;  ///< of copying
-    std::uint64_t scrubbed_per_second = 4'000'000;
+    std::uint64_t bytes_per_second = 20'000'000;    ///< of copying
+    std::uint64_t scrubbed_per_second = 4'000'000;  ///< 0: the store has a scrub of its own
     core::Duration scrub_every = std::chrono::hours(24 * 7);
     Retention::Options retention = {};
+    DeclinedCopies::IsDeferred is_deferred = [](std::uint64_t) { return false; };
   };
   struct Parts {
     placement::Directory& directory;
@@ -99,6 +102,7 @@ class SongRepair {
 
   core::Task<void> run();
   core::Task<void> load();
+  void note_removed(const core::Song& song);
   void doubt_file_of(const core::SongId& id);
   core::Task<Round> compare_with(std::vector<kademlia::Contact> others);
   core::Task<void> compare_with(kademlia::Contact other, Round& round);
@@ -128,14 +132,14 @@ class SongRepair {
   HeldCopies held_;
   Duties duties_;
   RepairBook book_;
-  Pace copying_, reading_, scrubbing_;  ///< reading: of what was handed over to be kept
+  Pace copying_, reading_;  ///< reading: of what was handed over to be kept
   PacedPeers paced_;
   replication::RemoteReplicas records_, replicas_;
   Fetcher fetcher_;
   Mender mender_;
-  Scrubber scrubber_;
   Promises promises_;
   ReferencedCopies referenced_;
+  DeclinedCopies declined_;
   Custody custody_;
   SongHandoff handoff_source_;
   HandOver hand_over_;
@@ -147,7 +151,9 @@ class SongRepair {
   std::set<core::SongId> copying_beside_;            ///< songs with a reference that are being stored too
   core::SongId backup_from_;                         ///< where the window of offered files begins
   unsigned backup_rounds_ = 0;
-  bool disk_readable_ = true;  ///< as the others were last told
+  std::atomic<bool> lacks_space_ = false;  ///< a copy has failed for that, and no record has gone since
+  std::atomic<bool> space_freed_ = false;  ///< then one has gone
+  bool disk_readable_ = true;              ///< as the others were last told
 };
 
 }  // namespace kadenza::distributed::repair

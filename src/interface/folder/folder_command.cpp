@@ -17,17 +17,17 @@
 #include <boost/json/serialize.hpp>
 #include <unistd.h>
 
-#include "core/base32.hpp"
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "interface/command_line.hpp"
+#include "interface/folder/folder_restore.hpp"
 #include "interface/folder/folder_view.hpp"
-#include "interface/folder/restore_command.hpp"
+#include "interface/folder/restore_selection.hpp"
+#include "interface/folder/seed_command.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/progress.hpp"
 #include "interface/secret_input.hpp"
-#include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -38,16 +38,10 @@ struct FolderOptions {
   std::vector<std::string> exclude;
   bool guess = false, release_copies = false, full = false, no_wait = false, files = false, all = false;
   bool no_guess = false, forget = false, all_files = false, no_all_files = false, check = false,
-       confirmed = false;
+       confirmed = false, songs = false;
+  bool keep_old_tags = false;
   RestoreOptions restore;
 };
-
-std::string absolute_folder(const std::string& path) {
-  std::error_code ignored;
-  auto whole = std::filesystem::absolute(middleware::expand_home(path), ignored).lexically_normal().string();
-  if (whole.size() > 1 && whole.ends_with('/')) whole.pop_back();
-  return whole;
-}
 
 /// A word that is no directory here is an id.
 std::string folder_selector(const std::string& given) {
@@ -116,6 +110,10 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
   for (const auto& pattern : options.exclude) exclude.emplace_back(valid_utf8(pattern));
   if (!exclude.empty()) params["exclude"] = std::move(exclude);
   auto folder = ask_node(line.data_folder(), "folder.add", std::move(params));
+  if (folder && !line.client.json && core::json_flag(*folder, "recognised"))
+    console.out << trf("This is the folder {} of a lost node. It continues here with its options.",
+                       text_of(*folder, "id"))
+                << '\n';
   if (folder && !line.client.json) print_backup_scope(console, *folder);
   if (folder && !options.no_wait) folder = await_folder_scan(line, console, *folder);
   return show_folder_answer(line, console, folder, [&](const boost::json::value& added) {
@@ -175,7 +173,7 @@ ExitCode run_folder_status(const CommandLine& line, const FolderOptions& options
     }
   }
   const auto shown = show_folder_answer(line, console, answer, [&](const boost::json::value& status) {
-    if (list_of(status, "folders").empty()) print_folder_list(console, status);
+    (list_of(status, "folders").empty() ? print_folder_list : print_inherited_folders)(console, status);
     for (const auto& folder : list_of(status, "folders")) {
       print_folder_status(console, folder);
       for (const auto& file : list_of(folder, "files")) print_folder_file(console, file);
@@ -186,26 +184,9 @@ ExitCode run_folder_status(const CommandLine& line, const FolderOptions& options
     return text_of(folder, "verdict") == "backed_up" && list_of(folder, "causes").empty();
   };
   const auto& folders = list_of(*answer, "folders");
-  return !folders.empty() && std::ranges::all_of(folders, is_safe) ? ExitCode::kOk : ExitCode::kFailed;
-}
-
-ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options, Console& console) {
-  const auto answer = ask_node(line.data_folder(), "folder.remove",
-                               {{"folder", folder_selector(options.folder)}, {"forget", options.forget}});
-  return show_folder_answer(line, console, answer, [&](const boost::json::value& folder) {
-    if (options.forget) {
-      console.out << trf(
-          "{} is forgotten; its files and songs were not changed. “kadenza trash list” shows what is left of "
-          "its backup.",
-          text_of(folder, "path"));
-    } else {
-      console.out << trf(
-          "The node no longer reads {}; its files were not changed. Songs without another copy "
-          "are missing until you add it again, or remove them with “kadenza folder prune {}”.",
-          text_of(folder, "path"), text_of(folder, "id"));
-    }
-    console.out << '\n';
-  });
+  const bool lacks_one = options.folder.empty() && !list_of(*answer, "restores").empty();
+  return !lacks_one && !folders.empty() && std::ranges::all_of(folders, is_safe) ? ExitCode::kOk
+                                                                                 : ExitCode::kFailed;
 }
 
 void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
@@ -221,8 +202,10 @@ void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
 core::Result<void> confirm_prune(const CommandLine& line, const FolderOptions& options, Console& console) {
   if (options.confirmed || options.restore.dry_run || line.client.json || ::isatty(STDIN_FILENO) == 0)
     return {};
-  const boost::json::object params{
-      {"folder", folder_selector(options.folder)}, {"all", options.all}, {"dry_run", true}};
+  const boost::json::object params{{"folder", folder_selector(options.folder)},
+                                   {"all", options.all},
+                                   {"songs", options.songs},
+                                   {"dry_run", true}};
   KADENZA_TRY(const auto planned, ask_node(line.data_folder(), "folder.prune", params));
   print_songs_in_use(planned, console.err);
   if (list_of(planned, "in_use").empty() || confirms(console, tr("Remove these songs too? [y/N] ")))
@@ -258,15 +241,57 @@ ExitCode run_folder_prune(const CommandLine& line, const FolderOptions& options,
   });
 }
 
+/// The songs go first: once the folder is forgotten, `folder list` no longer shows the id for a retry.
+core::Result<boost::json::value> forget_with_songs(const CommandLine& line, const FolderOptions& options,
+                                                   Console& console) {
+  KADENZA_TRY_VOID(confirm_prune(line, options, console));
+  const auto id = folder_selector(options.folder);
+  KADENZA_TRY(auto pruned, ask_node(line.data_folder(), "folder.prune", {{"folder", id}, {"songs", true}}));
+  auto forgotten = ask_node(line.data_folder(), "folder.remove", {{"folder", id}, {"forget", true}});
+  if (!forgotten && forgotten.error().code != core::Errc::kNotFound) return forgotten;
+  return pruned;
+}
+
+ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options, Console& console) {
+  if (options.songs) {
+    return show_folder_answer(line, console, forget_with_songs(line, options, console),
+                              [&](const boost::json::value& pruned) {
+                                console.out << trf("The folder is forgotten. Songs moved to the trash: {}. "
+                                                   "Their space is freed after 30 days.",
+                                                   core::json_number(pruned, "removed"))
+                                            << '\n';
+                                print_warnings(pruned, console.err);
+                              });
+  }
+  const auto answer = ask_node(line.data_folder(), "folder.remove",
+                               {{"folder", folder_selector(options.folder)}, {"forget", options.forget}});
+  return show_folder_answer(line, console, answer, [&](const boost::json::value& folder) {
+    if (options.forget) {
+      console.out << trf(
+          "{} is forgotten; its files and songs were not changed. “kadenza trash list” shows what is left of "
+          "its backup.",
+          text_of(folder, "path"));
+      if (core::json_flag(folder, "node_left"))
+        console.out << '\n'
+                    << trf("To move the songs that only it had to the trash, run “kadenza folder remove {} "
+                           "--forget --songs”.",
+                           text_of(folder, "id"));
+    } else {
+      console.out << trf(
+          "The node no longer reads {}; its files were not changed. Songs without another copy "
+          "are missing until you add it again, or remove them with “kadenza folder prune {}”.",
+          text_of(folder, "path"), text_of(folder, "id"));
+    }
+    console.out << '\n';
+  });
+}
+
 /// A file or directory in one of this node's folders.
 struct FolderPlace {
   std::string id, root;
   std::string path;  ///< relative; empty for the whole folder
 
-  boost::json::object params() const {
-    return {{"folder", id},
-            {"path_base32", core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()))}};
-  }
+  boost::json::object params() const { return {{"folder", id}, {"path_base32", path_base32(path)}}; }
 };
 
 /// `given` is a folder's id or a path, which need not exist; empty means the only folder.
@@ -277,14 +302,8 @@ core::Result<FolderPlace> find_place(const CommandLine& line, const std::string&
     FolderPlace place{text_of(folder, "id"), std::string(folder.at("path").as_string()), {}};
     if (given == place.id || (given.empty() && folders.size() == 1)) return place;
     if (given.empty()) continue;
-    // Either may have been given through a link.
-    std::error_code ignored;
-    const std::filesystem::path whole = absolute_folder(given);
-    for (auto above = whole; above.has_relative_path(); above = above.parent_path()) {
-      if (above != place.root && !std::filesystem::equivalent(above, place.root, ignored)) continue;
-      if (above != whole) place.path = whole.lexically_relative(above).string();
-      return place;
-    }
+    if (const auto within = path_within(place.root, absolute_folder(given)))
+      return FolderPlace{place.id, place.root, *within};
   }
   return core::fail(core::Errc::kNotFound, tr("Give the whole path of a library folder of this node, or of a "
                                               "file in one. See “kadenza folder list”."));
@@ -349,6 +368,23 @@ ExitCode run_folder_accept(const CommandLine& line, const FolderOptions& options
   });
 }
 
+ExitCode run_drop_old_tags(const CommandLine& line, const FolderOptions& options, Console& console) {
+  if (!options.keep_old_tags && !options.confirmed &&
+      !confirms(console, tr("Delete the earlier tags and embedded covers of retagged files from the backup? "
+                            "This cannot be undone. [y/N] ")))
+    return failed(console, not_confirmed().error(), line.client.json);
+  const auto answer =
+      ask_node(line.data_folder(), "folder.drop_old_tags",
+               {{"folder", folder_selector(options.folder)}, {"cancel", options.keep_old_tags}});
+  return show_folder_answer(line, console, answer, [&](const boost::json::value&) {
+    console.out << (options.keep_old_tags
+                        ? tr("The remaining old versions stay in the trash for their 30 days.")
+                        : tr("Each old version is deleted once its new one is verified, until the backup has "
+                             "caught up. See “kadenza folder status”."))
+                << '\n';
+  });
+}
+
 void print_erased(const boost::json::value& answer, std::ostream& out) {
   const auto count = core::json_number(answer, "erased");
   const auto size = format_bytes(static_cast<double>(core::json_number(answer, "bytes")));
@@ -399,7 +435,16 @@ ExitCode run_folder_list(const CommandLine& line, const FolderOptions&, Console&
 ExitCode run_restore_with(const CommandLine& line, const FolderOptions& options, Console& console) {
   auto restore = options.restore;
   restore.data = line.data_folder();
-  restore.folder = folder_selector(options.folder);
+  restore.folder = options.folder;
+  restore.confirmed = options.confirmed;
+  restore.within = std::filesystem::path(restore.within).lexically_normal().string();
+  if (restore.within.starts_with('/')) {
+    return misused(console,
+                   {core::Errc::kInvalidArgument,
+                    tr("Restore one path at a time. A second argument is relative to the first.")},
+                   line.client.json);
+  }
+  if (restore.within.ends_with('/')) restore.within.pop_back();
   if (!restore.to.empty()) restore.to = absolute_folder(restore.to);
   restore.json = line.client.json;
   if (options.at) {
@@ -486,13 +531,18 @@ void add_folder_command(CommandLine& line) {
   scan->add_flag("--full", options->full, tr("Read unchanged files too"));
   scan_flags(scan);
 
+  add_seed_command(line, *folder);
+
   auto* remove = command("remove", tr("Stop reading a folder; its files and songs stay"), run_folder_remove);
   selector(remove)->required();
   remove->add_flag("--forget", options->forget,
                    tr("Also delete its file list and move its backup to the trash"));
+  remove->add_flag("--songs", options->songs, tr("Also move the songs that no other folder has to the trash"))
+      ->needs("--forget");
 
   auto* restore = command("restore", tr("Write a folder's files back; overwrites nothing"), run_restore_with);
-  selector(restore);
+  restore->add_option("FOLDER", options->folder, tr("The folder's path or id, or a file or directory in it"));
+  restore->add_option("PATH", options->restore.within, tr("Only this file or directory, relative to FOLDER"));
   restore->add_option("--to", options->restore.to, tr("Where to write (default: the original path)"))
       ->type_name(tr("FOLDER"));
   restore
@@ -510,6 +560,8 @@ void add_folder_command(CommandLine& line) {
       ->needs("--to")
       ->excludes("--at");
   dry_run(restore);
+  restore->add_flag("--cancel", options->restore.cancel, tr("Give up an unfinished restore"))
+      ->excludes("--dry-run");
 
   auto* prune =
       command("prune", tr("Move backups of deleted files to the trash, and remove songs that have no copy"),
@@ -530,11 +582,17 @@ void add_folder_command(CommandLine& line) {
   place(command("accept", tr("Keep changed or damaged files, and move their earlier audio to the trash"),
                 run_folder_accept))
       ->required();
+  auto* drop =
+      command("drop-old-tags", tr("Make room for a retag by deleting the versions with the old tags"),
+              run_drop_old_tags);
+  selector(drop);
+  drop->add_flag("--cancel", options->keep_old_tags, tr("Keep the old versions that are left"));
   auto* erase = command("erase", tr("Delete a file's backup from every node now, and exclude the file"),
                         run_folder_erase);
   place(erase)->required();
   dry_run(erase);
-  for (CLI::App* asking : {prune, erase}) asking->add_flag("--yes", options->confirmed, tr("Do not ask"));
+  for (CLI::App* asking : {prune, drop, erase, restore, remove})
+    asking->add_flag("--yes", options->confirmed, tr("Do not ask"));
   for (CLI::App* added : commands) line.add_node_options(*added);
 }
 

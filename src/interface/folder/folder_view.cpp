@@ -23,9 +23,15 @@ const char* folder_state_label(const boost::json::value& folder) {
 
 const char* verdict_label(const boost::json::value& folder) {
   const std::string verdict = text_of(folder, "verdict");
+  const auto is_restore = [](const boost::json::value& one) { return text_of(one, "kind") == "restoring"; };
+  if (std::ranges::any_of(list_of(folder, "causes"), is_restore)) return tr("Restore stuck");
+  if (std::ranges::any_of(list_of(folder, "notices"), is_restore)) return tr("Restore in progress");
   if (verdict == "backed_up")
     return list_of(folder, "causes").empty() ? tr("Backed up") : tr("Backed up, with damaged files");
   if (verdict == "in_progress") return tr("Backup in progress");
+  if (const auto& causes = list_of(folder, "causes");
+      causes.size() == 1 && text_of(causes[0], "kind") == "paused")
+    return tr("Backup paused");
   if (verdict == "stuck") return tr("Backup stuck");
   return folder_state_label(folder);  // an older node
 }
@@ -77,9 +83,19 @@ void print_backup_estimate(Console& console, const boost::json::value& folder) {
 
 }  // namespace
 
+void print_inherited_folders(Console& console, const boost::json::value& answer) {
+  for (const auto& restore : list_of(answer, "restores")) {
+    if (text_of(restore, "phase") != "inherited") continue;
+    console.out << styled(console, Style::kBold, text_of(restore, "path")) << "  " << tr("Not restored yet")
+                << "\n  " << printable(translated(core::message_in(restore))) << '\n';
+  }
+}
+
 void print_folder_list(Console& console, const boost::json::value& answer) {
+  print_inherited_folders(console, answer);
   if (const auto& folders = list_of(answer, "folders"); folders.empty()) {
-    console.out << tr("This node has no library folder. Add one with “kadenza folder add PATH”.") << '\n';
+    if (list_of(answer, "restores").empty())
+      console.out << tr("This node has no library folder. Add one with “kadenza folder add PATH”.") << '\n';
   } else {
     Table table({false, true, false, false});
     table.add({{"ID"}, {tr("Folder")}, {tr("Owner")}, {tr("Status")}});

@@ -11,6 +11,8 @@
 namespace kadenza::interface {
 
 void print_folder_list(Console& console, const boost::json::value& answer);
+/// Those of a replaced node that wait for their restore. print_folder_list() includes them.
+void print_inherited_folders(Console& console, const boost::json::value& answer);
 void print_scan_result(Console& console, const boost::json::value& folder);
 void print_folder_status(Console& console, const boost::json::value& folder);
 /// Prints what a backup of the folder will copy to other nodes.

@@ -334,8 +334,9 @@ void check_paths(const ClusterFacts& cluster, Check check) {
                         member.name, stalled->second));
     } else if (!cluster.versions.contains(member.id)) {
       check.warn(core::message("member_not_responding",
-                               "{} does not respond. Start it and check its connection, or remove it with "
-                               "“kadenza cluster remove”.",
+                               "{} does not respond. Start it and check its connection. If it is dead, "
+                               "replace it with “kadenza cluster invite --replace NODE”, or remove it with "
+                               "“kadenza cluster remove” if no machine takes its place.",
                                member.name));
     } else if (member.path.relay) {
       check.ok(core::message("member_connection_relayed", "{} is reached through the relay {}.", member.name,

@@ -21,7 +21,10 @@
 #include "core/json_input.hpp"
 #include "core/message_json.hpp"
 #include "core/song_editor.hpp"
+#include "operations/folders/restore_commands.hpp"
+#include "operations/folders/uplink_verdict.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/restore/restores.hpp"
 #include "views/trash.hpp"
 
 namespace kadenza::operations {
@@ -31,8 +34,6 @@ namespace folders = services::folders;
 
 constexpr std::size_t kListedFilesPerPage = 5000;
 constexpr auto kProgressWait = std::chrono::milliseconds(500), kProgressPoll = std::chrono::milliseconds(10);
-/// Nodes come and go during a long restore.
-constexpr auto kRestoreListingLifetime = std::chrono::minutes(5);
 /// A count wakes the disks of all nodes, so metrics start one rarely, and for at most one part in
 /// kGaugesShare of the time.
 constexpr core::Duration kGaugesPeriodMin = std::chrono::minutes(1), kGaugesPeriodMax = std::chrono::hours(1);
@@ -64,6 +65,10 @@ boost::json::value under_key(std::string_view key, boost::json::array list) {
   boost::json::object answer;
   answer[key] = std::move(list);
   return answer;
+}
+
+boost::json::value folders_answer(folders::FolderService& service, boost::json::array all) {
+  return {{"folders", std::move(all)}, {"restores", restores_json(service)}};
 }
 
 boost::json::object covered_file_json(const folders::FolderCoverage::File& file) {
@@ -144,6 +149,7 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
                            {"deleted", entry.deleted},
                            {"song", entry.stored.id.text()},
                            {"hash", entry.stored.audio.text()}};
+  if (entry.has_spare_copy) file["spare_copy"] = true;
   if (entry.unlisted) file["unlisted"] = true;
   if (entry.outdated) file["outdated"] = core::with_message({}, *entry.outdated);
   if (entry.unavailable) file["unavailable"] = core::with_message({}, *entry.unavailable);
@@ -182,6 +188,10 @@ void LibraryFolders::add_commands(distributed::control::ControlServer& control) 
                   return call(method, std::move(params));
                 });
   }
+  add_restore_commands(control, *service_);
+  control.add("folder.drop_old_tags", [this](boost::json::object params) {
+    return call(&LibraryFolders::drop_old_tags, std::move(params));
+  });
   control.add("trash.list",
               [this](boost::json::object params) { return call(&LibraryFolders::trash, std::move(params)); });
 }
@@ -255,7 +265,9 @@ core::Task<LibraryFolders::Examined> LibraryFolders::examine(std::shared_ptr<fol
   const auto progress = folder->progress();  // first, since a scan that ends meanwhile may not be counted
   Examined examined;
   examined.coverage = co_await folder->coverage(false);
-  examined.verdict = folders::judge(progress, examined.coverage);
+  examined.verdict = uplink_ != nullptr ? judge_with_uplink(progress, examined.coverage, uplink_->state())
+                                        : folders::judge(progress, examined.coverage);
+  judge_restore(*service_, progress.settings.id, examined.verdict);
 
   Monitored& monitored = monitored_[progress.settings.id];
   monitored.last_scan = progress.last_scan;
@@ -295,7 +307,7 @@ core::Task<std::vector<views::FolderGauges>> LibraryFolders::gauges() {
 core::Task<std::vector<Finding>> LibraryFolders::findings() {
   auto collect = [this]() -> core::Task<std::vector<Finding>> {
     const auto selected = service_->select("");
-    std::vector<Finding> all;
+    auto all = inherited_findings(*service_);
     for (const auto& folder : *selected) {
       const auto examined = co_await examine(folder);
       add_folder_findings(folder->state().settings.path, examined.verdict, all);
@@ -359,8 +371,12 @@ LibraryFolders::Answer LibraryFolders::add(boost::json::object params) {
   if (core::json_member(params, "exclude").is_array()) request.exclude = core::json_texts(params, "exclude");
   request.release_copies = core::json_flag(params, "release_copies");
   request.visible = core::json_flag(params, "visible");
+  const bool is_new = request.id.empty() && !service_->select(request.path);
   KADENZA_CO_TRY(const auto folder, co_await service_->add(std::move(request)));
-  co_return folder_json(*folder);
+  auto answer = folder_json(*folder);
+  if (is_new && service_->restores().find(folder->state().settings.id) != nullptr)
+    answer["recognised"] = true;
+  co_return answer;
 }
 
 LibraryFolders::Answer LibraryFolders::list(boost::json::object params) {
@@ -393,10 +409,11 @@ LibraryFolders::Answer LibraryFolders::progress(boost::json::object params) {
       co_await context.timers.sleep_until(context.clock.now() + kProgressPoll);
     all.emplace_back(folder_json(*folder, awaited));
   }
-  co_return under_key("folders", std::move(all));
+  co_return folders_answer(*service_, std::move(all));
 }
 
 LibraryFolders::Answer LibraryFolders::status(boost::json::object params) {
+  KADENZA_CO_TRY_VOID(co_await service_->restores().await_inheritance());
   KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
   boost::json::array all;
   for (const auto& folder : selected) {
@@ -410,7 +427,7 @@ LibraryFolders::Answer LibraryFolders::status(boost::json::object params) {
     if (!coverage) json["warnings"].as_array().emplace_back(core::with_message({}, coverage.error().detail));
     all.emplace_back(std::move(json));
   }
-  co_return under_key("folders", std::move(all));
+  co_return folders_answer(*service_, std::move(all));
 }
 
 LibraryFolders::Answer LibraryFolders::files(boost::json::object params) {
@@ -458,12 +475,16 @@ LibraryFolders::Answer LibraryFolders::scan(boost::json::object params) {
 LibraryFolders::Answer LibraryFolders::remove(boost::json::object params) {
   const bool forget = core::json_flag(params, "forget");
   KADENZA_CO_TRY(const auto removed, co_await service_->remove(folder_param(params), forget));
-  co_return listed_json(removed);
+  auto answer = listed_json(removed);
+  answer["node_left"] = service_->restores().membership_of(removed) == folders::Reader::kRemoved;
+  co_return answer;
 }
 
 LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
   const bool all = core::json_flag(params, "all"), dry_run = core::json_flag(params, "dry_run");
-  KADENZA_CO_TRY(const auto pruned, co_await service_->prune(folder_param(params), all, dry_run));
+  auto pruning = core::json_flag(params, "songs") ? service_->remove_songs(folder_param(params), dry_run)
+                                                  : service_->prune(folder_param(params), all, dry_run);
+  KADENZA_CO_TRY(const auto pruned, co_await std::move(pruning));
   boost::json::array songs;
   for (const core::Song& song : pruned.songs) {
     songs.emplace_back(boost::json::object{
@@ -495,6 +516,17 @@ LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
   co_return answer;
 }
 
+LibraryFolders::Answer LibraryFolders::drop_old_tags(boost::json::object params) {
+  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
+  KADENZA_CO_TRY(const auto selected, service_->select(found.listed.id));
+  const bool given = !core::json_flag(params, "cancel");
+  KADENZA_CO_TRY_VOID(co_await selected.front()->old_tags().set_consent(given));
+  if (given) selected.front()->request_scan(false, false);  // or an unseen retag would pass for caught up
+  auto answer = listed_json(found.listed);
+  answer["dropping_old_tags"] = given;
+  co_return answer;
+}
+
 LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
   const bool dry_run = core::json_flag(params, "dry_run");
   KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
@@ -521,17 +553,19 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
   const folders::Context& context = service_->context();
   KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
   KADENZA_CO_TRY(const auto after, path_param(params, "cursor"));
+  KADENZA_CO_TRY(const auto within, path_param(params, "path_base32"));
   core::JsonInput input;
   const folders::BackupQuery query{input.time(core::JsonInput::member(params, "at"), "at"),
-                                   core::json_flag(params, "suspect"), core::json_flag(params, "originals")};
+                                   core::json_flag(params, "suspect"), core::json_flag(params, "originals"),
+                                   within};
   KADENZA_CO_TRY_VOID(core::Result<void>(input.result()));
-  if (after.empty() || !restoring_ || restoring_->id != found.listed.id || restoring_->query != query ||
-      context.clock.now() > restoring_->valid_until) {
+  if (after.empty() || !restoring_ || restoring_->id != found.listed.id || restoring_->query != query) {
     KADENZA_CO_TRY(auto fresh, co_await folders::list_backup(context, *found.list, query));
-    restoring_ = {found.listed.id, query, std::move(fresh), context.clock.now() + kRestoreListingLifetime};
+    restoring_ = {found.listed.id, query, std::move(fresh)};
   }
   const auto& listing = restoring_->listing;
   boost::json::object answer{{"complete", listing.complete},
+                             {"all_online", listing.all_online},
                              {"bytes", listing.bytes},
                              {"left_out", listing.left_out},
                              {"originals", listing.originals}};

@@ -14,6 +14,7 @@
 
 #include "core/background.hpp"
 #include "distributed/control/control_server.hpp"
+#include "distributed/transfer/uplink.hpp"
 #include "operations/doctor/checks.hpp"
 #include "services/folders/folder_service.hpp"
 #include "services/folders/verdict.hpp"
@@ -25,8 +26,11 @@ namespace kadenza::operations {
 /// must live until stop() has completed and both servers have stopped calling it.
 class LibraryFolders final : public views::FolderSource {
  public:
-  explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service)
+  /// `uplink` outlives it; a standalone node has none.
+  explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service,
+                          const distributed::transfer::Uplink* uplink = nullptr)
       : service_(std::move(service)),
+        uplink_(uplink),
         background_(service_->context().strand, core::Background::OnException::kLog) {}
 
   /// Registers the folder commands. Call it before the control server starts.
@@ -57,6 +61,7 @@ class LibraryFolders final : public views::FolderSource {
   Answer remove(boost::json::object params);
   Answer prune(boost::json::object params);
   Answer accept(boost::json::object params);
+  Answer drop_old_tags(boost::json::object params);
   Answer erase(boost::json::object params);
   Answer find(boost::json::object params);
   Answer backup(boost::json::object params);
@@ -76,6 +81,7 @@ class LibraryFolders final : public views::FolderSource {
   boost::json::object listed_json(const services::file_lists::ListedFolder& folder) const;
 
   const std::unique_ptr<services::folders::FolderService> service_;
+  const distributed::transfer::Uplink* const uplink_;
   /// The cached result of the `folder.files` request that a client is paging through.
   std::string listed_id_;
   std::vector<services::folders::FolderCoverage::File> listed_files_;
@@ -84,7 +90,6 @@ class LibraryFolders final : public views::FolderSource {
     std::string id;
     services::folders::BackupQuery query;
     services::folders::BackupListing listing;
-    core::Instant valid_until;
   };
   std::optional<Restoring> restoring_;
   struct Monitored {

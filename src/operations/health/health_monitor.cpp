@@ -13,6 +13,8 @@
 #include <boost/json/serialize.hpp>
 
 #include "services/library/health_check.hpp"
+#include "services/library/scrub/local_scrub.hpp"
+#include "views/http_date.hpp"
 
 namespace kadenza::operations {
 namespace {
@@ -77,6 +79,13 @@ boost::json::object library_health_json(const core::LibraryHealth& health) {
           {"nodes", std::move(nodes)}};
 }
 
+boost::json::object scrub_json(const services::library::ScrubStatus& scrub) {
+  boost::json::object shown{{"progress", scrub.progress}, {"skipped", scrub.skipped}};
+  if (scrub.verified_since != core::WallTime())
+    shown["verified_since"] = views::rfc3339(scrub.verified_since);
+  return shown;
+}
+
 core::Task<std::vector<services::library::NodeInventory>> list_standalone(
     services::library::SongStore& songs) {
   auto own = co_await services::library::own_inventory(songs);
@@ -109,7 +118,9 @@ core::Task<core::Result<core::LibraryHealth>> HealthMonitor::check() {
 
 core::Task<core::Result<boost::json::value>> HealthMonitor::check_as_json() {
   KADENZA_CO_TRY(const auto health, co_await check());
-  co_return boost::json::value(library_health_json(health));
+  auto shown = library_health_json(health);
+  shown["scrub"] = scrub_json(parts_.library.scrub().status());
+  co_return boost::json::value(std::move(shown));
 }
 
 core::Task<core::Result<std::string>> HealthMonitor::report() {

@@ -55,6 +55,14 @@ core::Error reference_changed() {
                     "the song's file has changed or is gone; try again after its folder has been scanned")};
 }
 
+Result<void> verify_uncached(int file, std::uint64_t first, std::span<const core::Digest> chunks) {
+  (void)::posix_fadvise(file, static_cast<off_t>(first * core::kChunkBytes),
+                        static_cast<off_t>(chunks.size() * core::kChunkBytes), POSIX_FADV_DONTNEED);
+  std::vector<std::uint8_t> scratch(core::kChunkBytes);
+  for (const auto& chunk : chunks) KADENZA_TRY_VOID(read_verified_chunk(file, first++, chunk, scratch));
+  return {};
+}
+
 }  // namespace
 
 Result<FileVersion> FileVersion::of(const DiskFile& file) {
@@ -170,8 +178,12 @@ void ReferenceStore::note_failed(std::uint64_t offset, const FileVersion& versio
   lock.unlock();
   if (!is_new) return;
   notify();
+  request_scan(offset);
+}
+
+void ReferenceStore::request_scan(std::uint64_t offset) {
   const auto reference = log_.read(offset);
-  lock.lock();
+  const std::lock_guard lock(mutex_);
   if (reference) newly_failed_[reference->file.folder].insert(reference->file.path);
 }
 
@@ -202,6 +214,30 @@ void ReferenceStore::recheck() {
       failed_.erase(offset);
     }
   }
+}
+
+Result<void> ReferenceStore::verify(const core::SongRecord& record, std::uint64_t first,
+                                    std::uint64_t count) {
+  std::vector<core::Digest> chunks;
+  for (auto i = first; i < first + count && i < record.chunks.size(); ++i) chunks.push_back(record.chunks[i]);
+  Result<void> outcome;
+  for (const auto offset : offsets_of(record.song.audio)) {
+    const auto opened = open_entry(offset);
+    if (!opened) {
+      if (opened.error().code != Errc::kNotFound) outcome = std::unexpected(opened.error());
+      continue;
+    }
+    auto read = opened->file.run([first, chunks](int file) { return verify_uncached(file, first, chunks); });
+    if (read) continue;
+    if (read.error().detail.is(core::message_ids::kStoredChunkCorrupt)) {
+      note_failed(offset, FileVersion::of(opened->file).value_or(opened->version));
+    } else if (read.error().code == Errc::kCorrupted) {
+      request_scan(offset);
+    } else {
+      outcome = std::move(read);
+    }
+  }
+  return outcome;
 }
 
 std::vector<std::uint64_t> ReferenceStore::offsets_of(const core::Digest& digest) const {

@@ -78,6 +78,10 @@ class ReferenceStore {
   core::Result<void> flush();
   /// Gives files that were found changed or gone another chance if they have changed again.
   void recheck();
+  /// Reads chunks [first, first + count) of each of the record's files from its disk. Those that differ, are
+  /// gone or have a read error go to take_failed_files(). Fails if a file cannot be checked, as in an offline
+  /// folder.
+  core::Result<void> verify(const core::SongRecord& record, std::uint64_t first, std::uint64_t count);
 
   // These never block.
   ReferenceState state(const core::Digest& digest) const;
@@ -112,6 +116,7 @@ class ReferenceStore {
   core::Result<std::optional<Found>> find(const core::Digest& digest, const FolderFile& file) const;
   core::Result<OpenFile> open_entry(std::uint64_t offset);
   void note_failed(std::uint64_t offset, const FileVersion& version);
+  void request_scan(std::uint64_t offset);
   void notify();
 
   ReferenceLog log_;

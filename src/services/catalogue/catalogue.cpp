@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/name_cursor.hpp"
+#include "services/catalogue/expiry_page.hpp"
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/row_writer.hpp"
@@ -137,12 +138,17 @@ Result<std::vector<core::Song>> Catalogue::age_removals(core::Duration elapsed, 
     Query rows(
         connection,
         "SELECT 0, song FROM totals CROSS JOIN hidden_songs WHERE name = 'uptime_ms' AND since <= value - ?1 "
-        "AND (id IN (SELECT id FROM records) OR (since > ?3 AND since <= value - ?2))",
-        ms(age), ms(age + std::chrono::days(1)), kExpiredSince);
+        "AND (id IN (SELECT id FROM records) OR (since > ?3 AND since <= value - ?2)) "
+        "AND +id > coalesce((SELECT meta.value FROM meta WHERE key = 'expiry_after'), x'') "
+        "ORDER BY +id LIMIT ?4",
+        ms(age), ms(age + std::chrono::days(1)), kExpiredSince, std::uint64_t{kExpiryPageRows});
     while (rows.step()) {
       KADENZA_TRY(auto row, read_song(rows));
       due.push_back(std::move(row.item));
     }
+    Query(connection, "DELETE FROM meta WHERE key = 'expiry_after'").run();
+    if (due.size() == kExpiryPageRows)
+      Query(connection, "INSERT INTO meta VALUES ('expiry_after', ?1)", due.back().id).run();
     return {};
   }));
   return due;

@@ -2,8 +2,11 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,6 +19,7 @@
 #include "core/music_library.hpp"
 #include "core/timers.hpp"
 #include "rules/ingest/media_reader.hpp"
+#include "services/folders/restore/deferred_files.hpp"
 #include "services/library/referenced_songs.hpp"
 #include "services/listeners/store.hpp"
 
@@ -39,7 +43,8 @@ struct Context {
   std::vector<std::string> private_directories;  ///< canonical paths of the data and audio folders
   std::string node;                              ///< this node's name
   std::optional<std::chrono::seconds> scan_every;
-  std::optional<std::chrono::seconds> scrub_every = {};  ///< none: never
+  /// How many passes the library's scrub has finished. Never blocks.
+  std::function<std::uint64_t()> scrub_passes = [] { return std::uint64_t{0}; };
   /// The core::owner_key() of every account.
   std::function<std::vector<std::string>()> users = [] { return std::vector<std::string>(); };
   /// Clears this node's caches of a row's file. Blocking.
@@ -51,6 +56,11 @@ struct Context {
   std::function<core::Task<core::Result<void>>()> check_caught_up = []() -> core::Task<core::Result<void>> {
     co_return core::Result<void>();
   };
+  /// The names of the cluster's members.
+  std::function<std::map<core::NodeId, std::string>()> members = [] {
+    return std::map<core::NodeId, std::string>();
+  };
+  std::shared_ptr<DeferredFiles> deferred_files = std::make_shared<DeferredFiles>();
 
   core::Deadline deadline() const { return clock.now() + std::chrono::minutes(2); }
 };

@@ -8,6 +8,7 @@
 
 #include "core/text.hpp"
 #include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/library_plan.hpp"
 #include "rules/ingest/name_rules.hpp"
 #include "rules/ingest/text.hpp"
 #include "services/folders/file_reader.hpp"

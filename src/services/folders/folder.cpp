@@ -15,6 +15,7 @@
 #include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "core/maintenance_time.hpp"
 #include "core/mount_table.hpp"
 #include "core/song_editor.hpp"
 #include "rules/ingest/text.hpp"
@@ -42,6 +43,8 @@ constexpr core::Duration kIdleCheckPeriod = std::chrono::seconds(3);
 constexpr core::Duration kHoldsPeriod = std::chrono::days(1);
 /// Sampling the backup takes at most one part in this many of the time.
 constexpr int kSampleShare = 100;
+/// A sample lists every file on every node. That is not worth it for a few albums in a large folder.
+constexpr std::uint64_t kSampledBytesMin = 2'000'000'000, kAlwaysSampledFiles = 500;
 
 }  // namespace
 
@@ -65,6 +68,8 @@ void Folder::start() {
   background_.spawn_restarting([this] { return run(); }, context_.clock, context_.timers);
   background_.spawn_restarting([this] { return scrub(); }, context_.clock, context_.timers);
   background_.spawn_restarting([this] { return review(); }, context_.clock, context_.timers);
+  background_.spawn_restarting([this] { return old_tags_.run([this] { return has_caught_up(); }); },
+                               context_.clock, context_.timers);
   if (state_.watcher.descriptor() >= 0) background_.spawn([this] { return follow_events(); });
 }
 
@@ -88,24 +93,25 @@ void Folder::read_again(const std::string& path) {
 }
 
 Task<void> Folder::scrub() {
-  constexpr std::chrono::milliseconds kDelayMin(200), kDelayMax(10'000);
-  constexpr int kStepsPerPeriod = 8;
-  const std::optional<std::chrono::milliseconds> period = context_.scrub_every;
-  const auto delay = period ? std::clamp(*period / kStepsPerPeriod, kDelayMin, kDelayMax) : kDelayMax;
-  while (!state_.stopping) {
-    co_await context_.timers.sleep_until(context_.clock.now() + delay);
+  constexpr std::chrono::seconds kDelay(10);
+  for (std::uint64_t passes = 0; !state_.stopping;) {
+    co_await context_.timers.sleep_until(context_.clock.now() + kDelay);
     if (progress_.problem || scanning_) continue;
     const auto restored = co_await files_of_restored_songs(state_);
     for (const std::string& path : restored) read_again(path);
-    if (!period) continue;
-    const auto changed = co_await scrub_folder(state_, *period);
-    for (const std::string& path : changed.value_or(std::vector<std::string>())) read_again(path);
+    const auto finished = context_.scrub_passes();
+    if (finished == passes) continue;
+    const auto changed = co_await scrub_unreferenced_files(state_);
+    if (!changed) continue;
+    passes = finished;
+    for (const std::string& path : *changed) read_again(path);
   }
 }
 
 /// Only the node that reads the folder may change its list, and an offline folder's scans do not check that.
 Task<Result<void>> Folder::review_once() {
-  if (!context_.referenced_songs.has_holds()) co_return core::fail(core::Errc::kUnavailable);
+  if (!context_.referenced_songs.has_holds() || state_.restoring)
+    co_return core::fail(core::Errc::kUnavailable);
   KADENZA_CO_TRY_VOID(co_await context_.check_caught_up());
   KADENZA_CO_TRY(const auto folders,
                  co_await file_lists::listed_folders(context_.documents, context_.deadline()));
@@ -148,7 +154,9 @@ FolderProgress Folder::progress() const {
 
 core::Duration Folder::scan_period() const {
   if (context_.scan_every) return *context_.scan_every;
-  return state_.unwatched || !state_.watcher.is_complete() ? kUnwatchedPeriod : kWatchedPeriod;
+  if (state_.unwatched || !state_.watcher.is_complete()) return kUnwatchedPeriod;
+  // No event says that a postponed file is due.
+  return state_.postponed.empty() ? core::until_maintenance(context_.clock.wall_now()) : kWatchedPeriod;
 }
 
 void Folder::take_events() {
@@ -198,6 +206,7 @@ Task<void> Folder::hold_files() {
     co_return;
   }
   bool complete = true;
+  if (state_.restoring) holds_due_ = now + kOfflineDelay;  // most files may be absent
   if (now >= holds_due_) {
     holds_checked_ = now;
     holds_due_ = now + kHoldsPeriod;
@@ -260,7 +269,7 @@ Task<void> Folder::scan_once() {
   progress_.problem = problem;
   progress_.state = !outcome ? State::kWaiting : problem ? State::kOffline : State::kIdle;
   if (std::exchange(progress_.completed, ticket) != ticket) progress_.completed_counts = state_.counts;
-  if (everything) periodic_ = now + scan_period();
+  periodic_ = std::min(everything ? core::Instant::max() : periodic_, now + scan_period());
   if (!outcome || outcome->failed) {
     backoff_ = context_.referenced_songs.check_level() ? kScanRetry.next(backoff_) : kOfflineDelay;
     periodic_ = std::min(periodic_, now + backoff_);
@@ -278,7 +287,10 @@ Task<void> Folder::scan_once() {
   progress_.unreadable = std::max<std::uint64_t>(outcome->unreadable, everything ? 0 : progress_.unreadable);
   next_.scope.insert(outcome->unsettled.begin(), outcome->unsettled.end());
   if (!outcome->unsettled.empty()) scan_by(now + kUnsettledDelay);
-  if (state_.new_bytes > bytes_before && !std::exchange(sampling_, true))
+  const auto added = state_.new_bytes - bytes_before;
+  const bool is_minor = added < kSampledBytesMin &&
+                        state_.list->known().files().size() > kAlwaysSampledFiles + 10 * state_.counts.files;
+  if (added > 0 && !is_minor && !std::exchange(sampling_, true))
     background_.spawn([this] { return sample_backup(); });
 }
 
@@ -311,8 +323,18 @@ Task<void> Folder::sample_backup() {
   sampling_ = false;
 }
 
+Task<bool> Folder::has_caught_up() {
+  const auto is_idle = [this] { return progress().state == State::kIdle && next_.scope.empty(); };
+  if (!is_idle()) co_return false;
+  const auto bytes_before = state_.new_bytes;
+  const auto now = co_await coverage(false);
+  co_return now && (now->files_left == 0 || !now->backup_possible) && is_idle() &&
+      state_.new_bytes == bytes_before;
+}
+
 Task<Result<FolderCoverage>> Folder::coverage(bool with_files) {
-  auto counted = co_await counter_.count(with_files);
+  auto counted = co_await counter_.count(with_files, scanning_);
+  if (counted) co_await old_tags_.describe(*counted);
   if (counted && counted->lacks_holds && state_.unheld.empty()) {
     holds_due_ = std::min(holds_due_, holds_checked_ + kSampleDelayMin);
     wake_.cancel();

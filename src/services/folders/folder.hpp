@@ -9,6 +9,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "core/background.hpp"
+#include "services/folders/changes/old_tags.hpp"
 #include "services/folders/folder_state.hpp"
 #include "services/folders/folder_status.hpp"
 #include "services/folders/scan.hpp"
@@ -49,6 +50,7 @@ class Folder {
   FolderProgress progress() const;
   core::Task<core::Result<FolderCoverage>> coverage(bool with_files);
   FolderState& state() { return state_; }
+  OldTags& old_tags() { return old_tags_; }
 
  private:
   core::Task<void> run();
@@ -61,6 +63,7 @@ class Folder {
   core::Task<core::Result<void>> review_once();
   core::Task<void> follow_events();
   core::Task<void> sample_backup();
+  core::Task<bool> has_caught_up();
   void take_events();
   void scan_by(core::Instant when);
   core::Duration scan_period() const;
@@ -77,6 +80,7 @@ class Folder {
   core::Instant holds_checked_{}, holds_due_{};  ///< the last and the next check that every file has its hold
   core::Duration backoff_{};
   CoverageCounter counter_{state_};
+  OldTags old_tags_{state_};
 };
 
 /// The folder's account; kInvalidArgument if it may not add songs.

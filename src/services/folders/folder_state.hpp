@@ -120,6 +120,8 @@ struct FolderState {
   std::map<std::string, library::FileSong> unheld;  ///< by path: present files that may lack their holds
   std::uint64_t new_bytes = 0;                      ///< of all files that scans have given the backup to copy
   bool unwatched = false;                           ///< as in Walk
+  bool restoring = false;                           ///< Restore::Phase::kWriting
+  bool options_shared = false;                      ///< since this start
   bool listed = false;                              ///< among the folders of the cluster, since this start
   std::optional<core::Error> taken_over;            ///< as the list of folders last showed
   std::optional<std::uint64_t> left_out;            ///< as last saved since this start

@@ -47,6 +47,10 @@ namespace {
 using StatusEntry = CoverageCounter::Listing::Entry;
 
 constexpr auto kListingLifetime = std::chrono::minutes(10);
+/// While a scan has more files than this to go, it rewrites shards faster than a slow link confirms them. A
+/// count then spends only kBusyShardTime on that, and takes the files of the other shards as pending.
+constexpr std::uint64_t kBusyScanFiles = 1000;
+constexpr auto kBusyShardTime = std::chrono::milliseconds(300);
 
 bool is_corrupt(const KnownFile& file) {
   return !file.deleted && !file.suspect && file.audio.state == rules::ingest::AudioCheck::State::kCorrupt;
@@ -63,9 +67,9 @@ Result<std::map<std::size_t, SeenFile>> files_without_song(ScanCache& cache) {
   return all;
 }
 
-/// Those of `shards` that a restore would find without this node.
+/// Those of `shards` that a restore would find without this node. Begins no check after `until`.
 Task<std::set<std::uint32_t>> back_up_shards(const Context& context, std::string id,
-                                             std::vector<std::uint32_t> shards) {
+                                             std::vector<std::uint32_t> shards, core::Instant until) {
   std::set<std::uint32_t> confirmed;
   const std::array leading{file_lists::folders_name(), file_lists::index_name(id)};
   for (const std::string& name : leading) {
@@ -73,6 +77,7 @@ Task<std::set<std::uint32_t>> back_up_shards(const Context& context, std::string
     if (!elsewhere) co_return confirmed;
   }
   listeners::IndexedJob confirm = [&](std::size_t i) -> Task<Result<void>> {
+    if (context.clock.now() > until) co_return Result<void>();
     const auto name = file_lists::shard_name(id, shards[i]);
     const bool elsewhere = co_await context.documents.back_up(name, context.deadline());
     if (elsewhere) confirmed.insert(shards[i]);
@@ -242,7 +247,23 @@ class CoverageTally {
   FolderCoverage result_;
 };
 
+std::uint64_t space_on(const core::NodeHealth& node) {
+  return node.counted && node.disk && core::is_writable(node.disk->state) ? node.disk->free_bytes : 0;
+}
+
 }  // namespace
+
+std::uint64_t FolderCoverage::free_bytes() const {
+  std::uint64_t free = 0;
+  for (const core::NodeHealth& node : nodes) free += space_on(node);
+  return free;
+}
+
+bool FolderCoverage::fits(std::uint64_t freed_now, std::uint64_t freed_in_all) const {
+  std::uint64_t most_free = 0;
+  for (const core::NodeHealth& node : nodes) most_free = std::max(most_free, space_on(node));
+  return bytes_left <= free_bytes() + freed_in_all && largest_left <= most_free + freed_now;
+}
 
 Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::read_list(bool with_files) {
   const Context& context = folder_.context;
@@ -258,6 +279,7 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
     entry.path_hash = std::hash<std::string>()(path);
     entry.stamp = file.stamp;
     if (listing->has_holds) entry.held = held_file(file);
+    if (entry.held) entry.held->only_copies = !file.deleted;
     entry.shard = file.shard;
     entry.saved = list->is_saved(path, file.shard);
     entry.has_songs = !is_cue_image(file);
@@ -287,11 +309,14 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
   co_return unloaded_;
 }
 
-Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
+Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files, bool scanning) {
   const Context& context = folder_.context;
   const std::string& id = folder_.settings.id;
   auto read = [this] { return files_without_song(folder_.cache); };
   KADENZA_CO_TRY(auto seen, co_await core::run_on(context.blocking, std::move(read)));
+  // A file that was found gone is queued without a stamp, and no scan reads it before its restore has ended.
+  if (folder_.restoring)
+    std::erase_if(seen, [](const auto& file) { return file.second.stamp == rules::ingest::FileStamp(); });
   KADENZA_CO_TRY(const auto listing, co_await read_list(with_files));
   const auto added = folder_.new_bytes;
   const bool all_saved = folder_.list->unsaved() == 0;
@@ -317,7 +342,9 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
     const auto listed = co_await file_lists::listed_folders(context.documents, context.deadline());
     forgotten = listed && std::ranges::find(*listed, id, &file_lists::ListedFolder::id) == listed->end();
     const std::vector<std::uint32_t> all(shards.begin(), shards.end());
-    if (!forgotten) confirmed = co_await back_up_shards(context, id, all);
+    const bool is_busy = scanning && folder_.counts.files > folder_.counts.files_done + kBusyScanFiles;
+    const auto until = is_busy ? context.clock.now() + kBusyShardTime : core::Instant::max();
+    if (!forgotten) confirmed = co_await back_up_shards(context, id, all, until);
   }
   CoverageTally tally(backup, std::move(seen), with_files);
   for (const auto& changed : listing->originals) tally.add_originals(changed.first, changed.second);

@@ -32,7 +32,18 @@ struct FolderCoverage {
     std::uint64_t count = 0;
     std::vector<File> files;
   };
+  /// The versions in the trash that a retag has replaced.
+  struct OldTags {
+    std::uint64_t bytes = 0;
+    std::uint64_t expendable_bytes = 0;  ///< of those whose retag is backed up
+    bool dropping = false;               ///< the owner has given them up
+  };
   static constexpr std::size_t kNamedMax = 20;
+
+  /// On the other nodes that are online.
+  std::uint64_t free_bytes() const;
+  /// Whether those have space for what is left, if they gain some bytes at once, and some in all.
+  bool fits(std::uint64_t freed_now = 0, std::uint64_t freed_in_all = 0) const;
 
   std::array<Count, kCoverageNames.size()> counts{};
   Named suspect, gaps;                  ///< gaps are unreadable or too large
@@ -41,6 +52,7 @@ struct FolderCoverage {
   std::uint64_t original_bytes = 0;     ///< of the originals that have a copy
   std::uint64_t images_left_out = 0;    ///< files that may be disc images
   std::vector<core::NodeHealth> nodes;  ///< the other nodes that store songs
+  OldTags old_tags;
   bool backup_possible = false;
   bool list_backed_up = false;  ///< another node has the whole file list
   bool lacks_holds = false;     ///< or the folder is not listed, as after another node has forgotten it
@@ -61,7 +73,7 @@ class CoverageCounter {
 
   /// Asks every node, and sends the documents that no other node has. Fails if this node cannot read its own
   /// data.
-  core::Task<core::Result<FolderCoverage>> count(bool with_files);
+  core::Task<core::Result<FolderCoverage>> count(bool with_files, bool scanning);
 
   struct Listing;
 

@@ -346,12 +346,13 @@ void GroupImport::count(const core::UploadOutcome& outcome, bool moved, bool rew
 }
 
 /// Removes a song's cover or lyrics once they are deleted from its file or sidecar. Skipped if sidecars are
-/// not backed up, and in the first scan after a restore: the library may have the only copy.
+/// not backed up, and until the first scan after a restore has ended: the library may have the only copy.
 Task<Result<void>> GroupImport::drop_deleted_sidecars(library::ReferencedFile& opened,
                                                       const core::UploadOutcome& outcome,
                                                       const core::FileIdentity& was) {
   const core::Song& song = outcome.song;
-  if (!folder_.settings.companions || scan_.walk.is_first() || song.audio != opened.audio())
+  if (!folder_.settings.companions || scan_.restoring || scan_.walk.is_first() ||
+      song.audio != opened.audio())
     co_return Result<void>();
   std::vector<std::string> fields;
   const auto note = [&](std::string_view field, const std::optional<core::Digest>& content) {

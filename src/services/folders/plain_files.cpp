@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/blocking.hpp"
+#include "core/song_editor.hpp"
 #include "rules/ingest/name_rules.hpp"
 #include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"

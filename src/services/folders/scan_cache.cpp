@@ -22,7 +22,6 @@ constexpr const char* kScanCacheSchema = R"(
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;
   CREATE TABLE IF NOT EXISTS playlists(path TEXT PRIMARY KEY, entries TEXT NOT NULL);
-  CREATE TABLE IF NOT EXISTS scrub(id INTEGER PRIMARY KEY, until INTEGER NOT NULL);
   CREATE TABLE IF NOT EXISTS directories(path TEXT PRIMARY KEY, mount INTEGER NOT NULL) WITHOUT ROWID;
   CREATE TABLE IF NOT EXISTS files(
     directory TEXT NOT NULL, name TEXT NOT NULL, size INTEGER NOT NULL, modified INTEGER NOT NULL,
@@ -114,22 +113,6 @@ core::Result<void> ScanCache::retry_other_files() {
     Query(connection, "UPDATE files SET changed = changed - 1 WHERE result != ?1",
           static_cast<std::int32_t>(SeenFile::Result::kSong))
         .run();
-  });
-}
-
-core::Result<core::WallTime> ScanCache::scrubbed_until() {
-  core::WallTime time{};
-  const auto read = [&time](Connection& connection) {
-    Query query(connection, "SELECT until FROM scrub");
-    if (query.step()) time += std::chrono::milliseconds(query.integer(0));
-  };
-  KADENZA_TRY_VOID(with_connection(read));
-  return time;
-}
-
-core::Result<void> ScanCache::set_scrubbed_until(core::WallTime time) {
-  return with_connection([time](Connection& connection) {
-    Query(connection, "REPLACE INTO scrub VALUES (1, ?1)", time.time_since_epoch().count()).run();
   });
 }
 

@@ -71,9 +71,6 @@ class ScanCache {
   core::Result<std::uint64_t> count(SeenFile::Result result);
   /// Has the next scan look again at every file that is no song.
   core::Result<void> retry_other_files();
-  /// How far the scrub has come; zero before its start.
-  core::Result<core::WallTime> scrubbed_until();
-  core::Result<void> set_scrubbed_until(core::WallTime time);
   /// Deletes the file.
   void clear();
 

@@ -42,6 +42,7 @@ struct ScanProgress {
   std::optional<core::Error> failure = {};        ///< the last one that a retry may fix
   /// Bounds the files that are read at once, and their megabytes: a spinning disk is slow with many.
   core::Semaphore reading{48};
+  bool restoring = folder.restoring;  ///< a restore was writing at some time during the walk
 
   core::Task<core::Result<core::Semaphore::Permit>> start_reading(const SeenFile& file);
   /// Whether a changed file may be read. Otherwise it is left for a later scan. Blocking; any thread.

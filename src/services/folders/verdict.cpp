@@ -17,6 +17,8 @@ namespace {
 constexpr auto kStallTime = std::chrono::minutes(30);
 /// One of four transfers at 0.5 Mbit/s.
 constexpr std::uint64_t kSlowTransferBytesPerSecond = 15'000;
+/// For a moment, an expired version is neither in the trash nor free space.
+constexpr auto kFreeingTime = std::chrono::minutes(2);
 constexpr std::uint64_t kMegabyte = 1'000'000;
 
 void append_name(std::string& names, const std::string& name) {
@@ -33,17 +35,16 @@ std::string first_paths(const FolderCoverage::Named& named) {
 }
 
 /// Why the work that is left will not be done.
-std::optional<Verdict::Cause> obstacle_to_copying(const FolderCoverage& coverage) {
+std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const FolderCoverage& coverage) {
   std::string online, offline;
-  std::uint64_t free = 0, most_free = 0;
   for (const core::NodeHealth& node : coverage.nodes) {
     const bool works = node.counted && node.disk && node.disk->state != core::DiskState::kReadOnly;
     append_name(works ? online : offline, node.name);
-    if (!works || !core::is_writable(node.disk->state)) continue;
-    free += node.disk->free_bytes;
-    most_free = std::max(most_free, node.disk->free_bytes);
   }
-  const bool fits = coverage.bytes_left <= free && coverage.largest_left <= most_free;
+  const auto& old_tags = coverage.old_tags;
+  const bool fits_without_old_tags = coverage.fits(old_tags.expendable_bytes, old_tags.bytes);
+  const bool fits = coverage.fits() ||
+                    (old_tags.dropping && (fits_without_old_tags || coverage.unchanged_for < kFreeingTime));
   const bool stalled = coverage.unchanged_for >
                        kStallTime + std::chrono::seconds(coverage.largest_left / kSlowTransferBytesPerSecond);
   // An offline node may have the files already, or the space for them.
@@ -55,6 +56,17 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderCoverage& coverage
                       "nodes and check their disks.",
                       offline)};
   }
+  const auto needed_mb = (coverage.bytes_left + kMegabyte - 1) / kMegabyte;
+  const auto free_mb = coverage.free_bytes() / kMegabyte;
+  if (!fits && fits_without_old_tags) {
+    return Verdict::Cause{
+        "no_space",
+        core::message("folder_backup_old_tags",
+                      "The rest of the backup needs {} MB, and {} MB are free on {}. It fits if you give up "
+                      "the earlier tags of retagged files: run “kadenza folder drop-old-tags {}”. To keep "
+                      "them, free some space or raise --capacity there.",
+                      needed_mb, free_mb, online, id)};
+  }
   if (!fits) {
     return Verdict::Cause{
         "no_space",
@@ -62,7 +74,7 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderCoverage& coverage
                       "The rest of the backup needs {} MB, and {} MB are free on {}. Free some space or "
                       "raise --capacity there, or add a node. “kadenza trash empty” frees the old versions "
                       "that are no longer needed.",
-                      (coverage.bytes_left + kMegabyte - 1) / kMegabyte, free / kMegabyte, online)};
+                      needed_mb, free_mb, online)};
   }
   if (!stalled) return std::nullopt;
   return Verdict::Cause{
@@ -83,6 +95,13 @@ std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const Fol
                                   "change, and “kadenza folder accept PATH” gives up the earlier audio.",
                                   coverage.changed.count, first_paths(coverage.changed),
                                   (coverage.original_bytes + kMegabyte - 1) / kMegabyte)});
+  }
+  if (coverage.old_tags.dropping) {
+    notices.push_back({"dropping_old_tags",
+                       core::message("folder_notice_old_tags",
+                                     "Until the backup has caught up, the earlier tags of each retagged file "
+                                     "are deleted as soon as its new version is verified. This waits while a "
+                                     "node that stores them is offline.")});
   }
   if (coverage.corrupt.count > 0) {
     notices.push_back(
@@ -119,8 +138,8 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
     causes.push_back(
         {"no_other_node", core::message("folder_backup_alone",
                                         "No backup: no other node stores songs. Add one with “kadenza "
-                                        "cluster invite”.")});
-  } else if (auto obstacle = has_work ? obstacle_to_copying(*coverage) : std::nullopt) {
+                                        "cluster invite --friend NAME”.")});
+  } else if (auto obstacle = has_work ? obstacle_to_copying(progress.settings.id, *coverage) : std::nullopt) {
     causes.push_back(std::move(*obstacle));
   }
   verdict.copying = causes.empty();

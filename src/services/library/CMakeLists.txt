@@ -5,6 +5,10 @@ kadenza_library(kadenza_services_copies HOT
   SOURCES image_type.cpp local_audio_stream.cpp verified_chunks.cpp whole_copy.cpp
   LINK kadenza_core kadenza_services_blobs)
 
+kadenza_library(kadenza_services_scrub
+  SOURCES scrub/scrub.cpp scrub/scrub_state.cpp
+  LINK kadenza_core)
+
 kadenza_library(kadenza_services_editing
   SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/reference_editing.cpp
           editing/received_file.cpp editing/upload_plan.cpp
@@ -18,5 +22,6 @@ kadenza_library(kadenza_services_library
           local_library.cpp local_references.cpp local_rows.cpp local_search.cpp
           local_song_store.cpp local_upload.cpp record_sidecars.cpp record_writer.cpp short_calls.cpp
           recovery/database_file.cpp recovery/orphans.cpp recovery/recovery.cpp
+          analysis/analysis_cache.cpp analysis/recording_key.cpp scrub/local_scrub.cpp
   LINK kadenza_core kadenza_services_blobs kadenza_services_catalogue kadenza_services_copies kadenza_services_documents kadenza_services_media
-       kadenza_services_editing kadenza_services_search kadenza_proto_sidecar)
+       kadenza_services_editing kadenza_services_scrub kadenza_services_search kadenza_proto_sidecar)

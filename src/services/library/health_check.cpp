@@ -29,7 +29,9 @@ struct ListedSong {
   std::uint64_t fingerprint = 0;
   std::uint64_t bytes = 0;
   std::optional<core::Hold> hold;
+  std::optional<core::SongId> retag;  ///< the hold of a later version with the same audio
   State state = State::kActive;
+  bool has_retagged_copy = false;
 
   explicit ListedSong(const core::Song& row)
       : id(row.id),
@@ -43,6 +45,9 @@ struct ListedSong {
     } else if (!core::is_active_hold(row)) {
       state = State::kInTrash;
     }
+    if (const auto release = core::release_of(row);
+        release && release->proof == core::Release::Proof::kSameAudio)
+      retag = release->successor;
   }
   bool is_active() const { return state == State::kActive; }
 };
@@ -52,7 +57,11 @@ core::Task<core::Result<std::vector<ListedSong>>> list_catalogue(RowStore& rows)
   std::vector<std::uint32_t> shards(catalogue::kShards);
   std::iota(shards.begin(), shards.end(), 0U);
   KADENZA_CO_TRY(const auto head, co_await rows.head());
+  KADENZA_CO_TRY(const auto digests, co_await rows.digests());
+  std::size_t expected = kHealthRowsPerPage;
+  for (const auto& digest : digests) expected += digest.count;
   std::vector<ListedSong> listed;
+  listed.reserve(expected);  // growing would need the memory twice
   for (std::uint64_t after = 0;;) {
     KADENZA_CO_TRY(const auto page, co_await rows.changes(after, shards, kHealthRowsPerPage));
     for (const auto& song : page.songs) listed.emplace_back(song);
@@ -93,6 +102,8 @@ void add_file(core::LibraryHealth& health, std::span<const ListedSong> rows,
     }
   }
 
+  // A folder's node does not store these, so one copy is all that two nodes have.
+  if (std::ranges::all_of(rows, &ListedSong::has_retagged_copy)) return;
   const auto count = count_copies(fingerprints, nodes);
   for (const auto node : count.last_holders()) {
     if (!counted_as_song.contains(node)) ++health.nodes[node].files_only_here;
@@ -108,6 +119,20 @@ void add_file(core::LibraryHealth& health, std::span<const ListedSong> rows,
     set.files.push_back({active->file, active->hold->song, active->hold->folder});
 }
 
+/// Whether a chain of retags leads from the row to an active hold with a copy. `listed` is sorted by id.
+bool leads_to_copy(const ListedSong& row, std::span<const ListedSong> listed,
+                   std::span<const NodeInventory> nodes) {
+  constexpr int kRetagsMax = 100;  // a version that has returned closes a cycle
+  const ListedSong* version = &row;
+  for (int step = 0; version->retag && step < kRetagsMax; ++step) {
+    const auto next = std::ranges::lower_bound(listed, *version->retag, {}, &ListedSong::id);
+    if (next == listed.end() || next->id != *version->retag) break;
+    version = &*next;
+    if (version->is_active()) return count_copies(std::span(&version->fingerprint, 1), nodes).readable() > 0;
+  }
+  return false;
+}
+
 /// The names have only their ids yet.
 core::LibraryHealth health_of(std::vector<ListedSong> listed, std::span<const NodeInventory> nodes,
                               std::uint32_t replicas) {
@@ -119,6 +144,7 @@ core::LibraryHealth health_of(std::vector<ListedSong> listed, std::span<const No
   std::ranges::reverse(listed);  // so that the last version of a row stays
   std::ranges::stable_sort(listed, {}, &ListedSong::id);
   listed.erase(std::ranges::unique(listed, {}, &ListedSong::id).begin(), listed.end());
+  for (ListedSong& row : listed) row.has_retagged_copy = leads_to_copy(row, listed, nodes);
   std::erase_if(listed, [](const ListedSong& row) { return row.state == ListedSong::State::kIgnored; });
   std::ranges::sort(listed, {},
                     [](const ListedSong& row) { return std::pair(row.file, row.hold.has_value()); });

@@ -75,7 +75,8 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store,
       media(*options.clock, media::MediaOptions{.program = options.media_program}),
       orphans({blobs, references, catalogue, writer, media, *options.clock}),
       analyser({options.io, options.blocking, *database, records,
-                [this](const core::Digest& audio) { return open_audio(audio); }, media}),
+                [this](const core::Digest& audio) { return open_audio(audio); }, media,
+                options.data / "analysis.db"}),
       record_cache(kCachedRecords),
       cover_cache(kCachedCoverBytes),
       open_blobs(kOpenBlobs),
@@ -225,6 +226,14 @@ media::MediaService& LocalLibrary::media() {
   return parts_->media;
 }
 
+Analyser& LocalLibrary::analyser() {
+  return parts_->analyser;
+}
+
+LocalScrub& LocalLibrary::scrub() {
+  return parts_->scrub;
+}
+
 core::SongEditor* LocalLibrary::editor() {
   return &parts_->editor;
 }
@@ -307,6 +316,7 @@ core::Task<Result<core::Song>> LocalLibrary::song(core::SongId id, core::Deadlin
 core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open(
     core::SongId id, std::optional<core::Digest> audio, core::ByteRange range, core::Deadline deadline) {
   KADENZA_CO_TRY_VOID(in_time(deadline));
+  scrub.note_playback(options.clock->now());
   if (auto record = cached_record(id); record && record->song.audio == audio.value_or(record->song.audio)) {
     if (auto blob = open_blobs.get(record->song.audio)) {
       co_return stream(std::move(record), std::move(*blob), range);

@@ -26,6 +26,8 @@ class ShardIndex;
 
 namespace kadenza::services::library {
 
+class Analyser;
+class LocalScrub;
 class ReferencedSongs;
 class SongStore;
 class RowStore;
@@ -100,6 +102,10 @@ class LocalLibrary final : public core::MusicLibrary {
   /// The sandbox in which untrusted media is parsed. Lives as long as the library.
   media::MediaService& media();
 
+  /// Both live as long as the library.
+  Analyser& analyser();
+  LocalScrub& scrub();
+
   /// Ends the background work; calls under way must have ended before.
   core::Task<void> stop();
 
@@ -140,6 +146,7 @@ class LocalLibrary final : public core::MusicLibrary {
 
  private:
   friend class LocalReferences;
+  friend class LocalScrub;
   friend class LocalSongStore;
   friend class LocalUpload;
   struct Parts;

@@ -27,6 +27,7 @@
 #include "services/library/local_song_store.hpp"
 #include "services/library/recovery/recovery.hpp"
 #include "services/library/referenced_songs.hpp"
+#include "services/library/scrub/local_scrub.hpp"
 #include "services/library/short_calls.hpp"
 #include "services/library/verified_chunks.hpp"
 #include "services/media/ingest_media.hpp"
@@ -106,6 +107,7 @@ struct LocalLibrary::Parts {
   const std::unique_ptr<ReferencedSongs> referenced_songs;
   core::SystemClock system_clock;
   core::SystemTimers timers;
+  LocalScrub scrub{*this};
   core::Background maintenance;
   ShortCalls lists, lookups;  ///< what reads of each kind have taken lately
   Recovery recovery;

@@ -56,7 +56,8 @@ class ReferencedFile {
 struct FileSong {
   core::SongId id;  ///< as core::Hold::song
   core::Digest audio;
-  std::uint64_t size = 0;  ///< needed only for holds
+  std::uint64_t size = 0;    ///< needed only for holds
+  bool only_copies = false;  ///< for backup(): Backup::File::readable_as, which may be costly, is not needed
 };
 
 using HoldVisitor = std::function<void(const FileSong& file, const core::Song& row)>;

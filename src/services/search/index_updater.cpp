@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/search/index_updater.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <boost/asio/steady_timer.hpp>
@@ -12,6 +13,10 @@ namespace {
 
 // How often a quiet index is looked after: an index that a search found damaged waits no longer than this.
 constexpr std::chrono::seconds kQuiet{10};
+// A commit rewrites about 400 kB, however few rows it has. So the pause grows to a tenth of the time for
+// which rows have kept coming, as in a folder's first scan.
+constexpr std::chrono::milliseconds kBurstPauseMax{5000};
+constexpr int kBurstShare = 10;
 constexpr std::chrono::seconds kAfterError{1};
 constexpr std::chrono::milliseconds kPollInterval{2};
 
@@ -58,8 +63,14 @@ core::Task<bool> IndexUpdater::catch_up(std::chrono::nanoseconds timeout) {
 
 void IndexUpdater::run() {
   std::unique_lock lock(mutex_);
-  while (!stopping_) {
+  for (auto burst_began = std::chrono::steady_clock::now(); !stopping_;) {
+    const auto idle_since = std::chrono::steady_clock::now();
     changed_.wait_for(lock, kQuiet, [this] { return pending_ || stopping_; });
+    const auto now = std::chrono::steady_clock::now();
+    // While somebody searches, a backlog would delay the answers.
+    if (now - idle_since > kBurstPauseMax || awaited_ > indexed_) burst_began = now;
+    const auto burst = std::chrono::duration_cast<std::chrono::milliseconds>(now - burst_began);
+    const auto pause = std::max(pause_, std::min(burst / kBurstShare, kBurstPauseMax));
     pending_ = false;
     core::Result<bool> more = true;
     while (more && *more && !stopping_) {
@@ -76,7 +87,7 @@ void IndexUpdater::run() {
       lock.lock();
       pending_ = true;
     }
-    changed_.wait_for(lock, more ? pause_ : kAfterError,
+    changed_.wait_for(lock, more ? pause : kAfterError,
                       [this] { return stopping_ || (!failing_ && awaited_ > indexed_); });
   }
 }

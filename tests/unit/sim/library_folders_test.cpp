@@ -127,7 +127,8 @@ TEST_F(FolderCluster, AMountOfTheSameFolderIsNoBackup) {
   scan(0);
   scan(1);
   expect_backup();
-  EXPECT_EQ(stored_on(0) + stored_on(1), 12U) << "each node stores the holds of the other one's folder";
+  EXPECT_TRUE(eventually(5min, [this] { return stored_on(0) + stored_on(1) == 12; }))
+      << "each node stores the holds of the other one's folder";
   folder_->files.clear();
   scan(0);
   scan(1);
@@ -205,7 +206,9 @@ TEST_F(FolderCluster, ARetagReplacesTheBackupAndTheFoldersHoldKeepsTheOldFile) {
   const auto old = host(0).rows.rows_with(core::sha256(folders_->file(0, 0, 2'000)));
   ASSERT_EQ(old.size(), 1U);
   EXPECT_EQ(core::release_of(old.front()).value().cause, core::Release::Cause::kOverwritten);
-  EXPECT_EQ(folders_->stored_copies(old.front()), 3U);
+  world_->run_for(5min);
+  EXPECT_EQ(folders_->stored_copies(old.front()), 2U);
+  EXPECT_FALSE(host(0).disk.holds(old.front().id));
   EXPECT_EQ(stored_on(0), 0U);
 }
 

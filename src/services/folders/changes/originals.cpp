@@ -238,6 +238,7 @@ Task<Result<void>> settle_originals(FolderState& folder, std::map<std::string, s
                                     core::WallTime now) {
   const auto& known = folder.list->known();
   auto originals = all_originals(known);
+  if (originals.empty()) co_return Result<void>();
   // A file has also moved if this scan has found it elsewhere, and another file in its place.
   for (const Version& original : originals) {
     if (original.file.until != now) continue;

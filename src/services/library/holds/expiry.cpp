@@ -9,6 +9,7 @@
 
 #include "core/holds.hpp"
 #include "core/log.hpp"
+#include "services/catalogue/expiry_page.hpp"
 #include "services/library/editing/conflicts.hpp"
 #include "services/library/holds/expiry_guard.hpp"
 
@@ -85,6 +86,23 @@ Task<Result<bool>> expire_due(const Editing& editing, Song row) {
   co_return co_await mark_expired(editing, std::move(row), editing.clock.now() + kExpiryStepTimeout);
 }
 
+/// Returns how many rows it has marked.
+Task<std::size_t> expire_page(const Editing& editing, std::vector<Song> due) {
+  std::size_t marked = 0;
+  if (std::ranges::any_of(due, needs_every_row)) {
+    const bool complete =
+        co_await editing.replication.has_every_row(editing.clock.now() + kExpiryStepTimeout);
+    if (!complete) std::erase_if(due, needs_every_row);
+  }
+  for (const auto& row : due) {
+    const auto done = co_await expire_due(editing, row);
+    if (done.value_or(false)) ++marked;
+    if (!done)
+      core::log::debug("song or attachment {} cannot be freed yet: {}", row.id.text(), done.error().detail);
+  }
+  co_return marked;
+}
+
 }  // namespace
 
 Task<Result<bool>> mark_expired(const Editing& editing, Song row, core::Deadline deadline, bool force) {
@@ -128,18 +146,13 @@ Task<Result<std::size_t>> expire_removals(const Editing& editing, core::Duration
     if (!due.empty()) core::log::info("{}", allowed.error().detail);
     co_return marked;
   }
-  if (std::ranges::any_of(due, needs_every_row)) {
-    const bool complete =
-        co_await editing.replication.has_every_row(editing.clock.now() + kExpiryStepTimeout);
-    if (!complete) std::erase_if(due, needs_every_row);
+  while (true) {
+    const bool more = due.size() == catalogue::kExpiryPageRows;
+    const auto in_page = co_await expire_page(editing, std::move(due));
+    marked += in_page;
+    if (!more) co_return marked;
+    KADENZA_CO_TRY(due, co_await editing.rows.age_removals(core::Duration::zero(), core::kRetention));
   }
-  for (const auto& row : due) {
-    const auto done = co_await expire_due(editing, row);
-    if (done.value_or(false)) ++marked;
-    if (!done)
-      core::log::debug("song or attachment {} cannot be freed yet: {}", row.id.text(), done.error().detail);
-  }
-  co_return marked;
 }
 
 }  // namespace kadenza::services::library

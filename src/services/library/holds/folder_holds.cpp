@@ -85,6 +85,14 @@ Task<Result<void>> take_hold(const Editing& editing, std::string folder, FolderF
   KADENZA_CO_TRY(row, co_await find_row(editing, hold.id));
   hold = row.value_or(hold);
   if (hold.missing) hold = core::with_missing(hold, false, editing.clock.wall_now());
+  if (hold.source && hold.source != self) {
+    // The folder has been taken over. Only the source's reference counts, so repair would copy the song here.
+    KADENZA_CO_TRY(auto played, co_await find_row(editing, song.id));
+    if (played && played->audio == song.audio && played->source == hold.source) {
+      played = core::with_source(*played, self);
+      KADENZA_CO_TRY_VOID(co_await publish_one(editing, std::move(*played)));
+    }
+  }
   if (hold.source != self) hold = core::with_source(hold, self);
   co_return co_await publish_one(editing, std::move(hold));
 }

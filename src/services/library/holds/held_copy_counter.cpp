@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <set>
+#include <numeric>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -11,7 +11,6 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "core/holds.hpp"
-#include "core/sha256.hpp"
 #include "services/library/copy_count.hpp"
 #include "services/library/file_references.hpp"
 
@@ -24,36 +23,60 @@ namespace {
 
 /// Streams that share the thread get it after this many files.
 constexpr std::size_t kCountedAtOnce = 2000;
+constexpr std::size_t kHoldRowsAtOnce = 500;
 
 }  // namespace
 
-Task<Result<std::vector<bool>>> HeldCopyCounter::are_active(std::string folder,
-                                                            std::span<const core::SongId> holds) {
-  constexpr std::size_t kHoldRowsAtOnce = 500;
-  // Before the rows, so that a change during the read invalidates the result.
-  KADENZA_CO_TRY(const auto head, co_await editing_.rows.head());
-  core::Sha256 hash;
-  hash.update(std::to_string(head.sequence));
-  for (const auto& id : holds) hash.update(id.bytes);
-  const auto inputs = hash.finish();
+bool* HeldCopyCounter::Remembered::find(const core::SongId& id) {
+  const auto found = std::ranges::lower_bound(holds, id, {}, &Hold::first);
+  return found != holds.end() && found->first == id ? &found->second : nullptr;
+}
+
+Task<Result<HeldCopyCounter::Remembered>> HeldCopyCounter::recall(std::string folder) {
+  Remembered known;
   {
     const std::lock_guard lock(mutex_);
-    if (const Remembered& last = remembered_[folder]; last.inputs == inputs) co_return last.active;
+    known = remembered_[folder];
+  }
+  KADENZA_CO_TRY(const auto head, co_await editing_.rows.head());
+  // Reading the holds again is cheaper than following more changes than there are holds.
+  if (head.sequence - known.sequence > known.holds.size()) known = {head.sequence, {}};
+  std::vector<std::uint32_t> shards(catalogue::kShards);
+  std::iota(shards.begin(), shards.end(), 0U);
+  while (known.sequence < head.sequence) {
+    KADENZA_CO_TRY(const auto page, co_await editing_.rows.changes(known.sequence, shards, kHoldRowsAtOnce));
+    for (const core::Song& row : page.songs) {
+      if (bool* active = known.find(row.id)) *active = core::is_active_hold(row);
+    }
+    if (std::exchange(known.sequence, page.last) == page.last) break;
+  }
+  co_return known;
+}
+
+Task<Result<std::vector<bool>>> HeldCopyCounter::are_active(std::string folder,
+                                                            std::span<const core::SongId> holds) {
+  KADENZA_CO_TRY(auto known, co_await recall(folder));
+  Remembered now{known.sequence, {}};
+  std::vector<core::SongId> unknown;
+  for (const auto& id : holds) {
+    const bool* was_active = known.find(id);
+    now.holds.emplace_back(id, was_active != nullptr && *was_active);
+    if (was_active == nullptr) unknown.push_back(id);
+  }
+  std::ranges::sort(now.holds);
+  while (!unknown.empty()) {
+    const auto page = std::span(unknown).last(std::min(unknown.size(), kHoldRowsAtOnce));
+    std::vector ids(page.begin(), page.end());
+    unknown.resize(unknown.size() - ids.size());
+    KADENZA_CO_TRY(const auto rows, co_await editing_.rows.rows(std::move(ids)));
+    for (const core::Song& row : rows) *now.find(row.id) = core::is_active_hold(row);
   }
   std::vector<bool> active;
-  while (!holds.empty()) {
-    const auto page = holds.first(std::min(holds.size(), kHoldRowsAtOnce));
-    holds = holds.subspan(page.size());
-    std::vector ids(page.begin(), page.end());
-    KADENZA_CO_TRY(const auto rows, co_await editing_.rows.rows(std::move(ids)));
-    std::set<core::SongId> found;
-    for (const core::Song& row : rows) {
-      if (core::is_active_hold(row)) found.insert(row.id);
-    }
-    for (const auto& id : page) active.push_back(found.contains(id));
-  }
+  active.reserve(holds.size());
+  for (const auto& id : holds) active.push_back(*now.find(id));
   const std::lock_guard lock(mutex_);
-  remembered_[folder] = {inputs, active};
+  // A count of a few files must not displace that of the whole folder.
+  remembered_[folder] = std::move(2 * now.holds.size() < known.holds.size() ? known : now);
   co_return active;
 }
 
@@ -89,6 +112,7 @@ Task<Result<std::vector<Backup::File>>> HeldCopyCounter::count(std::string folde
       const auto copies = count_copies(hold, others);
       for (const std::size_t node : copies.stored) state.copies += others[node].node.stores ? 1 : 0;
     }
+    if (files[i].only_copies) continue;
     if (state.copies == 0 && own.empty()) {
       auto listed = co_await own_inventory(editing_.songs);
       if (!listed.node.counted)

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <mutex>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "services/library/editing/editing.hpp"
@@ -14,8 +16,8 @@
 namespace kadenza::services::library {
 
 /// Counts the copies of a folder's files, for ReferencedSongs::backup(). Copies are counted anew each time.
-/// Reading the holds' rows would take most of that time, so which of them are active is remembered until the
-/// catalogue or the folder's files change. Thread-safe; `editing` outlives it.
+/// Reading the holds' rows would take most of that time, so which of them are active is remembered, and
+/// updated from the catalogue's changes. Thread-safe; `editing` outlives it.
 class HeldCopyCounter {
  public:
   explicit HeldCopyCounter(const Editing& editing) : editing_(editing) {}
@@ -28,10 +30,17 @@ class HeldCopyCounter {
 
  private:
   struct Remembered {
-    core::Digest inputs;  ///< of the catalogue's sequence number and the holds' ids
-    std::vector<bool> active;
+    using Hold = std::pair<core::SongId, bool>;  ///< true: active
+
+    /// Null if unknown.
+    bool* find(const core::SongId& id);
+
+    std::uint64_t sequence = 0;  ///< of the catalogue
+    std::vector<Hold> holds;     ///< sorted
   };
 
+  /// What is remembered of the folder, as of now.
+  core::Task<core::Result<Remembered>> recall(std::string folder);
   core::Task<core::Result<std::vector<bool>>> are_active(std::string folder,
                                                          std::span<const core::SongId> holds);
 

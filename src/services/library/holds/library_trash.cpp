@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
+#include <span>
 #include <string>
 
 #include "core/message_ids.hpp"
@@ -35,25 +37,42 @@ std::optional<core::AudioProperties> properties_of(const Song& row) {
   return row.properties.duration.count() > 0 ? std::optional(row.properties) : std::nullopt;
 }
 
+using RelatedRows = std::map<core::SongId, Song>;
+
+/// The songs and successors of the holds among `rows`. One read, since each may queue behind a busy scan.
+Task<Result<RelatedRows>> related_rows(const Editing& editing, std::span<const Song> rows) {
+  std::vector<core::SongId> ids;
+  for (const Song& row : rows) {
+    if (const auto hold = core::Hold::of(row)) ids.push_back(hold->song);
+    if (const auto release = core::release_of(row); release && release->successor)
+      ids.push_back(*release->successor);
+  }
+  KADENZA_CO_TRY(const auto found, co_await editing.rows.rows(std::move(ids)));
+  RelatedRows related;
+  for (const Song& row : found) related.emplace(row.id, row);
+  co_return related;
+}
+
 /// None for a row that is not in the trash, has no copy, or holds a file that its holder still has anyway.
-Task<Result<std::optional<core::TrashEntry>>> entry_of(const Editing& editing, Song row) {
+std::optional<core::TrashEntry> trash_entry(const Editing& editing, const Song& row,
+                                            const RelatedRows& related) {
   const auto hold = core::Hold::of(row);
-  if ((!hold && !row.removed) || row.missing || core::is_expired(row)) co_return std::nullopt;
+  if ((!hold && !row.removed) || row.missing || core::is_expired(row)) return std::nullopt;
   const auto release = core::release_of(row);
   core::TrashEntry entry{.id = row.id, .file = row.audio, .size = row.size, .song = row};
   entry.release = release.value_or(core::Release{Cause::kUnlisted});
   if (properties_of(row)) entry.format = row.properties.format;
   if (hold) {
-    KADENZA_CO_TRY(entry.song, co_await find_row(editing, hold->song));
+    entry.song = related.contains(hold->song) ? std::optional(related.at(hold->song)) : std::nullopt;
     entry.folder = hold->folder;
   }
   const auto& song = entry.song;
   if (!entry.folder.empty()) {
     // The same bytes may have passed to another hold of the folder, as when an image loses its CUE sheet.
-    if (!release) co_return std::nullopt;
-    if (release->successor) {
-      KADENZA_CO_TRY(const auto next, co_await find_row(editing, *release->successor));
-      if (next && next->audio == row.audio && core::is_active_hold(*next)) co_return std::nullopt;
+    if (!release) return std::nullopt;
+    if (release->successor && related.contains(*release->successor)) {
+      const Song& next = related.at(*release->successor);
+      if (next.audio == row.audio && core::is_active_hold(next)) return std::nullopt;
     }
     const auto self = editing.replication.node();
     entry.foreign = self && release->folder_node != self &&
@@ -61,13 +80,19 @@ Task<Result<std::optional<core::TrashEntry>>> entry_of(const Editing& editing, S
   } else if (hold) {
     const bool is_its_audio = song && song->audio == row.audio && !core::is_expired(*song);
     const bool is_alternate = !release && (!song || !song->removed);
-    if (is_its_audio || is_alternate || entry.release.cause == Cause::kRefiled) co_return std::nullopt;
+    if (is_its_audio || is_alternate || entry.release.cause == Cause::kRefiled) return std::nullopt;
   }
   if (release) {
     const auto now = editing.clock.wall_now();
     entry.expires = std::max<core::WallTime>(now, std::min(now, release->date) + core::kRetention);
   }
-  co_return entry;
+  return entry;
+}
+
+Task<Result<std::optional<core::TrashEntry>>> entry_of(const Editing& editing, Song row) {
+  const std::span<const Song> rows(&row, 1);
+  KADENZA_CO_TRY(const auto related, co_await related_rows(editing, rows));
+  co_return trash_entry(editing, row, related);
 }
 
 struct Trashed {
@@ -162,9 +187,10 @@ Task<Result<core::Page<core::TrashEntry>>> LibraryTrash::list(core::Principal by
   KADENZA_CO_TRY(query.offset, page_offset(page));
   core::Page<core::TrashEntry> found;
   while (true) {
-    KADENZA_CO_TRY(auto rows, co_await editing_->rows.find(query));
-    for (auto& row : rows) {
-      KADENZA_CO_TRY(auto entry, co_await entry_of(*editing_, std::move(row)));
+    KADENZA_CO_TRY(const auto rows, co_await editing_->rows.find(query));
+    KADENZA_CO_TRY(const auto related, co_await related_rows(*editing_, rows));
+    for (const Song& row : rows) {
+      auto entry = trash_entry(*editing_, row, related);
       if (entry && found.items.size() >= page.limit) {
         found.next = std::to_string(query.offset);
         co_return found;

@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "core/log.hpp"
+#include "core/maintenance_time.hpp"
 
 namespace kadenza::services::library {
 namespace {
 
 constexpr std::size_t kRestoreBatch = 500;
 constexpr auto kMaintenanceInterval = std::chrono::minutes(10);
-constexpr auto kCheckInterval = std::chrono::hours(24);
 /// Damage that cannot be repaired is reported by every request that meets it.
 constexpr auto kCheckIntervalMin = std::chrono::minutes(1);
 
@@ -129,10 +129,12 @@ core::Result<void> Recovery::restore() {
 }
 
 core::Result<void> Recovery::check_everything(const std::stop_token& stop) {
+  // While nothing suggests damage, the sidecars' contents are left to the scrub.
+  const bool trusted = parts_.file.trusted();
   KADENZA_TRY(const auto unrepaired, parts_.file.check(stop));
-  KADENZA_TRY_VOID(compare_songs(Depth::kContents, stop));
+  if (!trusted || unrepaired > 0) KADENZA_TRY_VOID(compare_songs(Depth::kContents, stop));
+  KADENZA_TRY_VOID(compare_files(stop));
   KADENZA_TRY_VOID(compare_documents(stop));
-  KADENZA_TRY(pending_, parts_.references.orphans(stop));
   if (unrepaired > 0) {
     core::log::error(
         "{} corrupt rows of library.db will be fetched from another node; if there is none, restart this one",
@@ -172,7 +174,8 @@ void Recovery::run(const std::stop_token& stop) {
     if (check_now) {
       const bool healthy = succeeded(check_everything(stop), stop) && parts_.file.trusted();
       earliest_check = Steady::now() + kCheckIntervalMin;
-      next_check = Steady::now() + (healthy ? std::chrono::minutes(kCheckInterval) : kMaintenanceInterval);
+      next_check = Steady::now() + (healthy ? core::until_maintenance(core::SystemClock().wall_now())
+                                            : core::Duration(kMaintenanceInterval));
       const std::lock_guard flags(mutex_);
       corruption_ = false;
     }

@@ -7,6 +7,7 @@
 #include "core/date_added.hpp"
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
+#include "services/catalogue/expiry_page.hpp"
 #include "services/catalogue/former_ids.hpp"
 #include "services/catalogue/record_store.hpp"
 #include "services/catalogue/regroup.hpp"
@@ -207,6 +208,22 @@ TEST_F(Amendments, CountRetentionInRunningTimeFromTheRemoval) {
   EXPECT_EQ(due_after("removed", "1", 100'003, days(1)), 0U);
   EXPECT_EQ(due_after("expired", "100000", 100'004, days(1)), 0U);
   EXPECT_EQ(due_after("expired", "100003", 100'005, days(0)), 1U);
+}
+
+TEST_F(Amendments, ListDueRowsInPagesThatSkipNone) {
+  using std::chrono::days;
+  std::vector<core::Song> removed;
+  for (std::size_t i = 0; i < catalogue::kExpiryPageRows + 5; ++i) {
+    const auto song = first_stored_at(sample_song({.title = std::to_string(i), .artist = "Ana"}), 90'000);
+    removed.push_back(with_amendment(song, "removed", "1", 100'000));
+  }
+  ASSERT_TRUE(rows.merge(removed));
+  const auto first = rows.age_removals(days(32), days(30)).value();
+  ASSERT_EQ(first.size(), catalogue::kExpiryPageRows);
+  const auto rest = rows.age_removals(days(0), days(30)).value();
+  ASSERT_EQ(rest.size(), 5U);
+  EXPECT_TRUE(first.back().id < rest.front().id);
+  EXPECT_TRUE(rows.age_removals(days(0), days(30)).value() == first);
 }
 
 TEST_F(Amendments, RetainAnAttachmentFromItsLastUse) {

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/repair/declined_copies.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <iterator>
+#include <numeric>
+#include <utility>
+
+#include "core/amendments.hpp"
+#include "core/holds.hpp"
+
+namespace kadenza::distributed::repair {
+namespace {
+
+/// A scan drops the old file's reference, asks the replicas about it, and then releases it.
+constexpr core::Duration kReleaseDelayMax = std::chrono::seconds(15);
+constexpr std::size_t kDeclinedRowsPerRead = 500;
+
+bool has_old_tags(const core::Song& row) {
+  const auto release = core::release_of(row);
+  return release && release->proof == core::Release::Proof::kSameAudio;
+}
+
+}  // namespace
+
+/// A node that has taken the folder over is named only by a later version.
+core::Task<bool> DeclinedCopies::is_from_own_folder(core::Song hold) {
+  constexpr int kVersionsMax = 16;
+  const auto self = parts_.directory.self().id;
+  for (int version = 0; version < kVersionsMax; ++version) {
+    const auto release = core::release_of(hold);
+    if ((release ? release->folder_node : hold.source) == self) co_return true;
+    if (!release || !release->successor) break;
+    std::vector ids{*release->successor};
+    auto next = co_await parts_.rows->rows(std::move(ids));
+    if (!next || next->empty()) break;
+    hold = std::move(next->front());
+  }
+  co_return false;
+}
+
+void DeclinedCopies::note_gone(const core::Song& record) {
+  if (!core::Hold::of(record)) return;
+  const std::lock_guard lock(mutex_);
+  undecided_until_[record.id] = parts_.clock.now() + std::min(kReleaseDelayMax, parts_.grace);
+}
+
+void DeclinedCopies::forget(const core::Song& row) {
+  const std::lock_guard lock(mutex_);
+  for (auto& [node, copies] : by_node_) copies.erase(held_song(row).version);
+}
+
+core::Task<DeclinedCopies::Reasons> DeclinedCopies::among(std::vector<HeldCopy> copies) {
+  Reasons reasons;
+  while (parts_.rows != nullptr && !copies.empty()) {
+    std::vector<core::SongId> ids;
+    for (; !copies.empty() && ids.size() < kDeclinedRowsPerRead; copies.pop_back()) {
+      const RowVersion& theirs = copies.back().version;
+      const auto ours = parts_.held.find(theirs.id);
+      if ((!ours || ours->version != theirs) && parts_.is_deferred(theirs.version)) {
+        reasons[theirs.id] = Reason::kDeferred;
+        continue;
+      }
+      if (!ours) ids.push_back(theirs.id);
+      if (ours && ours->version != theirs && parts_.referenced.is_current(theirs.id))
+        reasons[theirs.id] = Reason::kOutdated;
+    }
+    if (ids.empty()) break;
+    const auto rows = co_await parts_.rows->rows(ids);
+    if (!rows) continue;
+    for (const core::Song& row : *rows) {
+      if (has_old_tags(row)) {
+        const bool own = co_await is_from_own_folder(row);
+        if (own) reasons[row.id] = core::is_expired(row) ? Reason::kOutdated : Reason::kOldTags;
+      } else if (const std::lock_guard lock(mutex_); undecided_until_.contains(row.id)) {
+        reasons[row.id] = Reason::kUndecided;
+      }
+    }
+  }
+  co_return reasons;
+}
+
+core::Task<void> DeclinedCopies::filter(core::NodeId other, Differences& found) {
+  const auto reasons = co_await among(found.missing);
+  const std::lock_guard lock(mutex_);
+  if (const auto known = by_node_.find(other); known != by_node_.end()) {
+    std::erase_if(found.lacking, [&copies = known->second](const core::SongId& id) {
+      const auto gone = copies.find(id);
+      if (gone) copies.erase(gone->version);
+      return gone.has_value();
+    });
+  }
+  std::erase_if(found.missing, [&](const HeldCopy& copy) {
+    const auto reason = reasons.find(copy.version.id);
+    if (reason == reasons.end()) return false;
+    found.bytes -= std::min(found.bytes, copy.bytes);
+    if (parts_.held.find(copy.version.id)) return true;
+    if (reason->second == Reason::kDeferred) deferred_.push_back(copy.version);
+    if (reason->second == Reason::kOldTags || reason->second == Reason::kDeferred)
+      by_node_.try_emplace(other, parts_.partition_bits).first->second.put(copy);
+    return true;
+  });
+}
+
+core::Task<bool> DeclinedCopies::refresh() {
+  bool undecided = false;
+  {
+    const std::lock_guard lock(mutex_);
+    const auto now = parts_.clock.now();
+    std::erase_if(undecided_until_, [now](const auto& entry) { return entry.second <= now; });
+    undecided = !undecided_until_.empty();
+    std::erase_if(deferred_, [this](const RowVersion& copy) {
+      if (parts_.is_deferred(copy.version)) return false;
+      for (auto& entry : by_node_) entry.second.erase(copy);
+      return true;
+    });
+    deferred_.shrink_to_fit();
+    if (by_node_.empty()) last_change_.reset();
+  }
+  if (parts_.rows == nullptr) co_return undecided;
+  const auto head = co_await parts_.rows->head();
+  if (!head) co_return undecided;
+  if (!last_change_) last_change_ = head->sequence;
+  std::vector<std::uint32_t> shards(services::catalogue::kShards);
+  std::iota(shards.begin(), shards.end(), 0U);
+  while (*last_change_ < head->sequence) {
+    const auto page = co_await parts_.rows->changes(*last_change_, shards, kDeclinedRowsPerRead);
+    if (!page || page->last <= *last_change_) break;
+    last_change_ = page->last;
+    for (const core::Song& row : page->songs) {
+      if (!has_old_tags(row) || core::is_expired(row)) forget(row);
+    }
+  }
+  co_return undecided;
+}
+
+const HeldCopies* DeclinedCopies::of(const core::NodeId& other) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = by_node_.find(other);
+  return found == by_node_.end() ? nullptr : &found->second;
+}
+
+std::vector<placement::Partition> DeclinedCopies::partitions() const {
+  auto all = parts_.held.partitions();
+  const std::lock_guard lock(mutex_);
+  for (const auto& [node, copies] : by_node_) {
+    std::vector<placement::Partition> both;
+    std::ranges::set_union(all, copies.partitions(), std::back_inserter(both));
+    all = std::move(both);
+  }
+  return all;
+}
+
+}  // namespace kadenza::distributed::repair

@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""A retag of everything costs the owner no space, and fits on a friend's small disk and in his memory."""
+import re
+from pathlib import Path
+
+import pytest
+from retention.world import Refused, command, control, trash, wait_for_none
+from test_holds import album, back_up, check_restore, hashes, scan, wait_equal
+
+
+def status(node):
+    return control(node, "folder.status")["folders"][0]
+
+
+def is_dropping(node):
+    return "dropping_old_tags" in [notice["kind"] for notice in status(node)["notices"]]
+
+
+def stored(node, files):
+    return sorted(set(node.blobs()) & set(hashes(files)))
+
+
+def restart(world, node, *options):
+    world.stop(node, kill=True)
+    node.options += options
+    world.start(node)
+    world.connect()
+
+
+def change_audio(node, name, seed):
+    """Once the node has fetched the original, its repair has seen all earlier versions too."""
+    original = album(name, seed, tracks=1)
+    back_up(node, original)
+    back_up(node, changed := album(name, seed + 1, tracks=1))
+    wait_equal(lambda: stored(node, original), hashes(original), "the owner stores a changed file's original")
+    return original, changed
+
+
+@pytest.mark.timeout(600)
+def test_the_owner_takes_its_old_tags_only_in_a_drain(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, old := album("Tides", 10))
+    back_up(ana, album("Tides", 10, genre="Folk"))
+    change_audio(ana, "Waves", 20)
+    assert (stored(ana, old), stored(ben, old)) == ([], hashes(old))
+    wait_for_none(lambda: [node for node in command(ana, "health")["nodes"] if node["files_only_here"]], "healthy")
+    assert world.restored(ana, "trash", "restore", "--folder", ana.disk.id) == old
+    command(ben, "node", "drain")
+    assert stored(ana, old) == hashes(old)
+
+
+@pytest.mark.timeout(900)
+def test_a_friend_with_a_tenth_to_spare_takes_a_retag_after_one_command(world):
+    ana = world.join()
+    scan(ana, old := album("Tides", 100, tracks=21))
+    with pytest.raises(Refused, match="trash empty"):
+        command(ana, "folder", "drop-old-tags", "--yes")
+    ben = world.join()
+    original, changed = change_audio(ana, "Waves", 20)
+    command(ana, "folder", "accept", ana.disk.root)
+    used = sum(blob.stat().st_size for blob in ben.blobs().values())
+    restart(world, ben, "--capacity", str(used + sum(map(len, old.values())) // 10))
+
+    scan(ana, new := album("Tides", 100, tracks=21, genre="Folk"))
+    wait_for_none(lambda: len(stored(ben, new)) != 2, "the friend is full")
+    advice = ["folder", "drop-old-tags", ana.disk.id]
+    wait_for_none(lambda: " ".join(advice) not in str(causes := status(ana)["causes"]) and [causes], "it is advised")
+    with pytest.raises(Refused, match="--yes"):
+        command(ana, *advice)
+    world.stop(ben)
+    command(ana, *advice, "--yes")
+    command(ana, *advice, "--cancel")
+    assert not is_dropping(ana)
+    command(ana, *advice, "--yes")
+    restart(world, ana)
+    assert is_dropping(ana) and stored(ben, old) == hashes(old)
+    world.start(ben)
+
+    def has_fewer_than(count):
+        kept = {*stored(ben, old), *stored(ben, new)}  # in this order, since the old one goes last
+        assert all(kept & set(hashes({0: old[path], 1: new[path]})) for path in old), "a recording has no backup"
+        return len(stored(ben, new)) < count
+
+    for count in range(1, len(new) + 1):
+        wait_for_none(lambda: has_fewer_than(count), "the backup advances")
+    wait_for_none(lambda: is_dropping(ana) or stored(ben, old), "the consent ends")
+    check_restore(world, ben, ana, new | changed)
+
+    restart(world, ana)
+    back_up(ana, album("Tides", 100, tracks=1, genre="Jazz"))
+    assert not is_dropping(ana)
+    assert sorted(entry["hash"] for entry in trash(ana)) == hashes(original | {0: new["Tides/1.mp3"]})
+
+
+@pytest.mark.timeout(600)
+def test_a_friend_who_is_full_of_one_retag_takes_the_next(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, old := album("Tides", 100, tracks=2))
+    restart(world, ben, "--capacity", str(sum(map(len, old.values())) * 7 // 4))
+    scan(ana, first := album("Tides", 100, tracks=2, genre="Folk"))
+    wait_for_none(lambda: len(stored(ben, first)) != 1, "the friend is full")
+    scan(ana, second := album("Tides", 100, tracks=2, genre="Jazz"))
+    command(ana, "folder", "drop-old-tags", "--yes")
+    wait_equal(lambda: stored(ben, second), hashes(second), "the backup catches up")
+
+
+@pytest.mark.timeout(600)
+def test_a_full_friend_keeps_each_old_version_until_he_has_its_retag(world):
+    ana, ben, cleo = world.join(), world.join(), world.join()
+    back_up(ana, old := album("Tides", 100))
+    wait_equal(lambda: stored(ben, old), hashes(old), "both friends have the backup")
+    restart(world, ben, "--capacity", str(sum(map(len, old.values())) * 3 // 2))
+    scan(ana, new := album("Tides", 100, genre="Folk"))
+    wait_equal(lambda: stored(cleo, new), hashes(new), "the other friend has the retag")
+    command(ana, "folder", "drop-old-tags", "--yes")
+
+    def lacks_some():
+        assert len(stored(ben, old)) + len(stored(ben, new)) >= len(old), "a delta has lost its basis"
+        return stored(ben, new) != hashes(new)
+
+    wait_for_none(lacks_some, "the full friend catches up")
+
+
+@pytest.mark.timeout(600)
+def test_a_consent_that_waits_for_a_node_covers_no_later_retag(world):
+    ana, ben, cleo = world.join(), world.join(), world.join()
+    back_up(ana, album("Tides", 100))
+    world.stop(cleo, kill=True)
+    back_up(ana, good := album("Tides", 100, genre="Folk"))
+    command(ana, "folder", "drop-old-tags", "--yes")
+    marker = ana.data / "folders" / f"{ana.disk.id}.drop-old-tags"
+    wait_for_none(lambda: not marker.read_text(), "the backup has caught up")
+    restart(world, ana)
+    back_up(ana, album("Tides", 100, genre="Mistake"))
+    world.start(cleo)
+    wait_for_none(lambda: is_dropping(ana), "the consent ends")
+    assert sorted(entry["hash"] for entry in trash(ana)) == stored(ben, good) == hashes(good)
+
+
+@pytest.mark.full
+@pytest.mark.timeout(1800)
+def test_waiting_songs_take_little_memory(world):
+    albums, tracks = 50, 20
+
+    def library(**tags):
+        return {path: content for number in range(albums)
+                for path, content in album(f"Album {number}", number * tracks, 0.2, tracks=tracks, **tags).items()}
+
+    def kilobytes_after_restart(*options):
+        world.settle(ben)
+        restart(world, ben, *options)
+        for _ in range(10):
+            world.settle(ben)
+        return int(re.search(r"RssAnon:\s*(\d+)", Path(f"/proc/{ben.process.pid}/status").read_text())[1])
+
+    ana, ben = world.join(), world.join()
+    back_up(ana, library())
+    before = kilobytes_after_restart("--capacity", str(1 + sum(blob.stat().st_size for blob in ben.blobs().values())))
+    scan(ana, library(genre="Folk"))
+    grown = kilobytes_after_restart() - before
+    print(f"{before} kB, and {grown} kB more with every song waiting")
+    assert grown < 15 * albums * tracks
