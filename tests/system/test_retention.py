@@ -14,6 +14,7 @@ from retention import machine_steps, scenarios, steps
 from retention.model import RETENTION_DAYS
 from retention.pool import pool
 from retention.run import Run
+from retention.world import wait_for_none
 
 RANDOM_STEPS = 30
 CI_SEEDS = range(4)
@@ -99,6 +100,32 @@ def run_seed(world, seed, binary, first_upgrade=steps.upgrade):
 @pytest.mark.parametrize("seed", seeds("0-99"))
 def test_recordings_are_kept_until_a_person_gives_them_up(world, seed):
     run_seed(world, seed, BINARY)
+
+
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(1, 10))])
+def test_a_mass_retag_survives_kills(world, seed):
+    for _ in range(2 + seed % 2):
+        world.join()
+    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
+    run = Run(world)
+    try:
+        scenarios.retag_twice(run, Random(seed))
+    finally:
+        print(*run.log, *run.state(), sep="\n")
+
+
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(1, 10))])
+def test_a_replaced_machine_loses_nothing(world, seed):
+    for _ in range(2 + seed % 2):
+        world.join()
+    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
+    run, random = Run(world), Random(seed)
+    try:
+        scenarios.replace_after_retag(run, random)
+    finally:
+        print(*run.log, *run.state(), sep="\n")
 
 
 @pytest.mark.timeout(1800, func_only=True)

@@ -2,7 +2,7 @@
 """A user who runs whatever command a message advises. Only accepting and repairing give a recording up."""
 import re
 
-from retention import backup_steps, steps
+from retention import backup_steps, retag_steps, steps
 from retention.steps import pick, step
 from retention.world import TIMEOUT, control
 
@@ -43,6 +43,8 @@ def follow(run, random, node, advice):
             if node.disk.is_dead and run.world.is_whole:
                 steps.restore_folder(run, node)
                 run.scan(node)
+        case ["folder", "drop-old-tags", *_]:
+            retag_steps.drop_while_full(run, random, node)
         case ["folder", "remove", *_]:
             pass  # advised only for a folder that is gone for good, which is the step `forget`
         case _:

@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Machines that die, come back from a backup, or join with a library of their own."""
 import math
+import subprocess
 
+from kadenza import wait_until
 from retention import steps
 from retention.model import RETENTION_DAYS
+from retention.pool import digest, pool
 from retention.run import Run, files_of
 from retention.steps import pick, step
-from retention.world import wait_for_none
+from retention.world import TIMEOUT, command, control, tree, wait_for_none
 
 STEPS_APART = [steps.upload, steps.replace, steps.remove, steps.empty_trash, steps.add_file, steps.add_companions,
                steps.retag_file, steps.delete_file, steps.prune]
@@ -51,6 +54,41 @@ def machine_dies(run, random):
         steps.kill_disk(run, node)
     run.world.replace_data(node)
     steps.restore_folder(run, node)
+    run.catch_up()
+
+
+@step(4)
+def machine_is_replaced(run, random):
+    """The restore runs in place, and a kill may interrupt it."""
+    node = pick(random, (node for node in expendable(run)
+                         if node.disk.id and not node.disk.must_add and not run.old_nodes()))
+    run.note(f"both disks of {node.name} die, and its successor restores the folder")
+    before_data_is_lost(run, node)
+    if not node.disk.is_dead:
+        steps.kill_disk(run, node)
+    run.world.replace_data(node, as_successor=True)
+    run.check_restore(node, node)
+    copy = run.world.restored(node, "folder", "restore", node.disk.id)
+    restore = ("folder", "restore", node.disk.id, "--yes", "--data", node.data)
+    if random.random() < 0.7:
+        victim = pick(random, run.world.running)
+        run.note(f"  {victim.name} is killed during the restore")
+        with subprocess.Popen([node.binary, *restore], env=node.environment(), stdin=subprocess.DEVNULL) as first:
+            wait_until(lambda: first.poll() is not None or any(node.disk.root.glob("*")), "the restore writes", TIMEOUT)
+            first.kill()
+        run.world.stop(victim, kill=True)
+        run.world.start(victim)
+        run.world.connect()
+
+    def unwritten():
+        result = node.cli(*restore, timeout=TIMEOUT)
+        return (node.disk.is_dead or not tree(node.disk.root).items() >= copy.items()) and result
+
+    wait_for_none(unwritten, "the folder has every file that a copy has")
+    if control(node, "folder.progress")["restores"]:  # some files had no backup
+        command(node, "folder", "restore", "--cancel")
+    for path, content in sorted(tree(node.disk.root).items()):
+        run.model.write(node.name, path, pool()[digest(content)])
     run.catch_up()
 
 

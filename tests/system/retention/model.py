@@ -275,6 +275,13 @@ class Model:
             self._end_audio(file, 0 if folder.was_retagged(file) else RETENTION_DAYS,
                             lambda claim: claim.folder == name and (claim.path, claim.file.audio) not in kept)
 
+    def drop_old_tags(self, name):
+        """Ends the released bytes of retagged files, and no recording."""
+        folder = self.folders[name]
+        for file in {file for _, file in folder.ever if folder.was_retagged(file)}:
+            self._end(file, 0, lambda claim: claim.until != math.inf and (claim.follows_folder or claim.folder == name))
+            self.in_flight_from_folders[file] = self.day
+
     def accept(self, name, path):
         folder = self.folders[name]
         self.doubt(name, path)

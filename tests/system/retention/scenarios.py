@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Steps of several actions, in an order that chance would seldom find."""
-from retention import advice, steps
+from retention import advice, machine_steps, retag_steps, steps
 from retention.model import RETENTION_DAYS
-from retention.pool import TRACKS, degraded, every_format, retags, tunes
+from retention.pool import TRACKS, degraded, every_format, tunes
 from retention.steps import pick, pick_path, step, write
 from retention.world import control, keeps_originals, trash, wait_for_none
 
@@ -71,9 +71,7 @@ def retag_onto_another_song(run, random):
 
 
 def retag_all(run, random, node):
-    for path, file in sorted(run.model.folders[node.name].present.items()):
-        if file.track and retags(file):
-            write(run, node, path, pick(random, retags(file)))
+    retag_steps.write_retags(run, random, node)
     run.scan(node)
 
 
@@ -112,7 +110,7 @@ def fill_friends(run, random):
         retag_all(run, random, node)
         degrade_some(run, random, node, album)
         events = [lambda: steps.kill_disk(run, node), lambda: steps.empty_all(run, node),
-                  lambda: advice.follow_all(run, random, node)]
+                  lambda: advice.follow_all(run, random, node), lambda: retag_steps.drop_while_full(run, random, node)]
         events += [lambda: steps.pass_days(run, random, RETENTION_DAYS + 1)] * random.randrange(2)
         for event in random.sample(events, len(events)):
             event()
@@ -121,6 +119,24 @@ def fill_friends(run, random):
         run.note("the friends have space again")
         run.world.make_space()
     run.catch_up()
+
+
+def retag_twice(run, random):
+    """Every format, with kills. The old tags of the first retag are kept until the second gives them up."""
+    node = pick_source(run, random)
+    add_album(run, node, every_format())
+    retag_steps.retag_with_kills(run, random, node)
+    run.check_fetchable(pick(random, run.world.nodes))
+    retag_steps.retag_and_drop(run, random, node)
+
+
+def replace_after_retag(run, random):
+    node = pick_source(run, random)
+    add_album(run, node, every_format())
+    retag_steps.write_retags(run, random, node)
+    run.scan(node)
+    run.perform(machine_steps.machine_is_replaced, random)
+    run.check_fetchable(pick(random, run.world.nodes))
 
 
 def upgrade_with_original_in_trash(run, random):

@@ -216,10 +216,11 @@ class World(Cluster):
         node.binary, node.stores, node.disk = binary, "--no-replicas" not in options, MusicDisk(node)
         return node
 
-    def _enrol(self, node):
+    def _enrol(self, node, token=None):
         node.options = list(node.member_options)
         if self.running:
-            node.options += ["--join", control(self.running[0], "invite", name="", expires_seconds=3600)["token"]]
+            token = token or control(self.running[0], "invite", name="", expires_seconds=3600)["token"]
+            node.options += ["--join", token]
         self.start(node)
         id_of(node)
         self.connect()
@@ -268,18 +269,19 @@ class World(Cluster):
         self.start(node)
         self.connect()
 
-    def replace_data(self, node):
+    def replace_data(self, node, as_successor=False):
         """The node's data disk dies. It is removed, and joins as a new member."""
         self.stop(node, kill=True)
         shutil.rmtree(node.data)
         self.backups.pop(node, None)
-        command(self.running[0], "cluster", "remove", node.name, "--yes")
+        removal = ("invite", "--replace") if as_successor else ("remove",)
+        token = command(self.running[0], "cluster", *removal, node.name, "--yes").get("token")
         del node.id
         if "--write-quorum" in node.member_options:  # only the founder may give it
             at = node.member_options.index("--write-quorum")
             del node.member_options[at:at + 2]
-        node.disk.must_add = True
-        self._enrol(node)
+        node.disk.must_add = not as_successor
+        self._enrol(node, token)
 
     def back_up(self, node):
         """As docs/operations/nodes.md says. tar exits with 1 if a running node changes a file."""
