@@ -65,8 +65,16 @@ def two_friends(bench: Any, name: str, *options: str) -> list[Node]:
     return list(cluster.grow(2))
 
 
-def back_up(node: Node, music: Path) -> None:
+def add_folder(node: Node, music: Path) -> None:
     wait_until(lambda: "problem" not in folder_seconds(node, "add", music)[1], "the folder is scanned")
+
+
+def back_up(node: Node, music: Path) -> None:
+    add_folder(node, music)
+    wait_backed_up(node)
+
+
+def wait_backed_up(node: Node) -> None:
     deadline = time.monotonic() + BACKUP_SECONDS_MAX
     while True:
         took, status = folder_seconds(node, "status")

@@ -18,7 +18,7 @@ sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(R
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
-from measure import backup  # noqa: E402
+from measure import backup, backup_costs, backup_journey  # noqa: E402
 from measure import (audio, cluster, cluster_search, datasets, documents, failover, folders, idle, machine,  # noqa: E402
                      manual, memory, million, nginx, overload, peers, personal, relay, release, repair, reupload, search,
                      slow_links, smoke, subsonic_api, table, together, transcode, upload, web)
@@ -34,9 +34,13 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "transcode": transcode.rows, "history": personal.history_rows, "smart-playlists": personal.smart_playlist_rows,
           "folders": folders.rows, "folders-200k": folders.many_files_rows, "backup-scan": backup.scan_rows,
           "backup": backup.first_backup_rows, "backup-status": backup.status_rows, "backup-restore": backup.restore_rows,
+          "backup-traffic": backup_costs.traffic_rows, "backup-link": backup_costs.link_rows,
+          "backup-seed": backup_costs.seed_rows, "backup-writes": backup_costs.write_rows,
+          "backup-album": backup_costs.album_rows, "backup-journey": backup_journey.rows,
           "together": together.rows}
 OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
-                "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore", "together"}
+                "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore", "together",
+                "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album", "backup-journey"}
 PAGE = "docs/reference/benchmarks.md"
 NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 
@@ -149,11 +153,13 @@ def measure_group(bench, name, rows, timeout):
 
 def measure(chosen, scratch, arguments):
     """Returns all rows, and the names of the groups that failed."""
-    say("preparing the library (made once, then kept)")
-    cache, music = arguments.cache, library.make(arguments.cache / "library")
-    if arguments.smoke:
-        cache = cache / "smoke"
-        music = smoke.shrink(music, cache / "library")
+    cache, music = arguments.cache, None
+    if not all(name.startswith("backup") for name in chosen):  # those write their own files
+        say("preparing the library (made once, then kept)")
+        music = library.make(cache / "library")
+        if arguments.smoke:
+            cache = cache / "smoke"
+            music = smoke.shrink(music, cache / "library")
     rows, failed = {name: [] for name in chosen}, []
     rounds = 1 if arguments.smoke else arguments.rounds
     with Bench(scratch, cache, music, rounds, with_library=not NEEDS_LIBRARY.isdisjoint(chosen)) as bench:
