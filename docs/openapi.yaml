@@ -403,7 +403,7 @@ paths:
       summary: This node's library folders, their scans and their backup
       description: Admins only. Folders are added on the node's host, never over HTTP. At most 64.
       responses:
-        "200": { description: The folders., content: { application/json: { schema: { type: object, required: [folders], properties: { folders: { type: array, items: { $ref: "#/components/schemas/Folder" } } } } } } }
+        "200": { description: The folders., content: { application/json: { schema: { type: object, required: [folders], properties: { folders: { type: array, items: { $ref: "#/components/schemas/Folder" } }, restores: { type: array, description: The unfinished restores., items: { allOf: [{ $ref: "#/components/schemas/Message" }, { type: object, properties: { id: { type: string }, path: { type: string }, phase: { enum: [inherited, writing] }, bytes_left: { type: integer } } }] } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/folders/scan:
     post:
@@ -533,9 +533,9 @@ paths:
   /api/v1/network/invitations:
     post:
       summary: Invite a node (administrators, on an issuer)
-      requestBody: { required: true, content: { application/json: { schema: { type: object, properties: { name: { type: string }, hours: { type: integer, minimum: 1, maximum: 168, default: 24 } } } } } }
+      requestBody: { required: true, content: { application/json: { schema: { type: object, properties: { name: { type: string }, friend: { type: string, maxLength: 64, description: "The account of the node's operator: a new one, or an existing admin." }, hours: { type: integer, minimum: 1, maximum: 168, default: 24 } } } } } }
       responses:
-        "201": { description: The command to run on the new node., content: { application/json: { schema: { type: object, required: [token, command, expires], properties: { token: { type: string }, command: { type: string }, expires: { type: string }, expires_ms: { type: integer }, addresses: { type: array, items: { type: string } }, warnings: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Message" }, { type: object, required: [code], properties: { code: { type: string } } }] } } } } } } }
+        "201": { description: The command to run on the new node., content: { application/json: { schema: { type: object, required: [token, command, expires], properties: { token: { type: string }, command: { type: string }, expires: { type: string }, friend: { type: string }, new_account: { type: boolean }, dials: { type: array, items: { type: string } }, expires_ms: { type: integer }, addresses: { type: array, items: { type: string } }, warnings: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Message" }, { type: object, required: [code], properties: { code: { type: string } } }] } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/songs/{id}/transcode:
     get:
@@ -1613,6 +1613,14 @@ components:
         lost: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when every node was counted." }
         unavailable: { $ref: "#/components/schemas/SongSet", description: "Songs without a readable copy, while a node or disk that may have one is down." }
         lost_files: { $ref: "#/components/schemas/HeldFileSet", description: "Like `lost`, for alternates and files of library folders that no listed song plays." }
+        scrub:
+          type: object
+          description: This node's check of its files for corruption.
+          required: [progress, skipped]
+          properties:
+            progress: { type: number, minimum: 0, maximum: 1, description: Of the current pass. }
+            skipped: { type: integer, description: Files that the last pass could not read. }
+            verified_since: { type: string, format: date-time, description: The start of the last pass that read every file. }
         unavailable_files: { $ref: "#/components/schemas/HeldFileSet", description: "Like `unavailable`, for those files." }
         nodes:
           type: array
@@ -1712,14 +1720,14 @@ components:
               - type: object
                 required: [kind]
                 properties:
-                  kind: { enum: [offline, waiting, no_other_node, nodes_offline, no_space, stalled, unreadable, damaged, unknown] }
+                  kind: { enum: [offline, waiting, no_other_node, nodes_offline, no_space, stalled, paused, unreadable, damaged, restoring, unknown] }
         notices:
           type: array
           description: What the owner should know, although nothing has failed.
           items:
             allOf:
               - { $ref: "#/components/schemas/Message" }
-              - { type: object, required: [kind], properties: { kind: { enum: [changed, corrupt, disc_images] } } }
+              - { type: object, required: [kind], properties: { kind: { enum: [changed, corrupt, disc_images, paused, uplink, restoring, dropping_old_tags] } } }
         suspect: { $ref: "#/components/schemas/NamedFiles", description: Files that seem damaged. }
         changed: { $ref: "#/components/schemas/NamedFiles", description: Files whose new audio has not been accepted. }
         corrupt: { $ref: "#/components/schemas/NamedFiles", description: Files that were damaged before their first scan. }
