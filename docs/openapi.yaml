@@ -373,6 +373,20 @@ paths:
       responses:
         "200": { description: The findings., content: { application/json: { schema: { $ref: "#/components/schemas/Findings" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/problems:
+    get:
+      summary: The problems that this node reports to its operator
+      description: Admins only. Answers at once, from the last check. Lists only the findings with `alert`, the worst first.
+      responses:
+        "200": { description: The problems., content: { application/json: { schema: { $ref: "#/components/schemas/Findings" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/safety:
+    get:
+      summary: A verdict on the music's safety, with the findings, nodes and folders behind it
+      description: Admins only. Calls every member, so it can take several seconds.
+      responses:
+        "200": { description: The report., content: { application/json: { schema: { $ref: "#/components/schemas/Safety" } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/domain:
     get:
       summary: The cluster's domain (administrators)
@@ -411,6 +425,25 @@ paths:
       description: Admins only. Requests that arrive during a scan share the next one.
       responses:
         "202": { description: The scan has been requested., content: { application/json: { schema: { type: object } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/folders/{id}/changes:
+    get:
+      summary: The damaged, changed and deleted files of one of this node's folders, by album
+      description: Admins only. Calls every member. Names at most 1,000 files of each kind.
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "200": { description: The files., content: { application/json: { schema: { $ref: "#/components/schemas/FolderChanges" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/folders/{id}/accept:
+    post:
+      summary: Accept the new audio of changed files, and move their earlier audio to the trash
+      description: Only for the admin who owns the folder. A path that is not changed is ignored, and damaged files stay damaged.
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [paths_base32], properties: { paths_base32: { type: array, minItems: 1, maxItems: 1000, items: { type: string } } } } } } }
+      responses:
+        "200": { description: The number of accepted files., content: { application/json: { schema: { type: object, required: [accepted], properties: { accepted: { type: integer } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/users:
     get:
@@ -1713,24 +1746,25 @@ components:
         verdict: { enum: [backed_up, in_progress, stuck] }
         causes:
           type: array
-          description: What needs attention, with the remedy. Every kind but `damaged` makes the backup stuck.
+          description: What needs attention, with the remedy. Every kind but `damaged` and `restore_test` makes the backup stuck.
           items:
             allOf:
               - { $ref: "#/components/schemas/Message" }
               - type: object
                 required: [kind]
                 properties:
-                  kind: { enum: [offline, waiting, no_other_node, nodes_offline, no_space, stalled, paused, unreadable, damaged, restoring, unknown] }
+                  kind: { enum: [offline, waiting, no_other_node, nodes_offline, no_space, stalled, paused, unreadable, damaged, restoring, restore_test, unknown] }
         notices:
           type: array
           description: What the owner should know, although nothing has failed.
           items:
             allOf:
               - { $ref: "#/components/schemas/Message" }
-              - { type: object, required: [kind], properties: { kind: { enum: [changed, corrupt, disc_images, paused, uplink, restoring, dropping_old_tags] } } }
+              - { type: object, required: [kind], properties: { kind: { enum: [changed, vanished, corrupt, disc_images, paused, uplink, restoring, dropping_old_tags] } } }
         suspect: { $ref: "#/components/schemas/NamedFiles", description: Files that seem damaged. }
         changed: { $ref: "#/components/schemas/NamedFiles", description: Files whose new audio has not been accepted. }
         corrupt: { $ref: "#/components/schemas/NamedFiles", description: Files that were damaged before their first scan. }
+        restore_test: { $ref: "#/components/schemas/RestoreTest" }
         all_files: { type: boolean, description: Every file is backed up. }
         companions: { type: boolean, description: "False if only songs are backed up, as in a folder that was added before 0.6.0." }
         watching: { type: boolean, description: False if only periodic scans find changes. }
@@ -1764,21 +1798,113 @@ components:
             bytes_per_second: { type: integer }
             seconds_left: { type: [integer, "null"] }
         duplicate_bytes: { type: integer, description: Of files that this node also has in its own store. }
+    Finding:
+      type: object
+      description: A finding that is not `ok` is a problem, and has the fields from `id` on.
+      required: [check, severity, detail]
+      properties:
+        check: { enum: [reachability, path, membership, version, issuer, replication, folder, certificate, domain, clock, disk, file_system, sandbox, notify] }
+        severity: { enum: [error, warning, ok] }
+        detail: { type: string, description: What was found and what to do. }
+        message_id: { $ref: "#/components/schemas/MessageId" }
+        message_args: { $ref: "#/components/schemas/MessageArgs" }
+        id: { type: string, examples: [files_damaged/k3vq7a2m], description: "Its kind and, after a slash, the id of what it concerns. Stable while the problem lasts." }
+        subject: { type: string, description: "The name of that node, or the path of that folder or disk. May be empty." }
+        since: { type: string, format: date-time, description: When this node first noticed it. }
+        alert: { type: boolean, description: It has lasted long enough for a message and the banner. }
+        title: { $ref: "#/components/schemas/Message", description: A few words. Absent for minor problems. }
+        risk: { $ref: "#/components/schemas/Message", description: What is at risk. Present with `title`. }
+        command: { type: string, description: "The next step, as it is typed on the node's host." }
     Findings:
       type: object
       required: [findings]
       properties:
-        findings:
+        findings: { type: array, items: { $ref: "#/components/schemas/Finding" } }
+    Safety:
+      type: object
+      required: [verdict, findings, nodes, folders]
+      properties:
+        verdict:
+          allOf:
+            - { $ref: "#/components/schemas/Message" }
+            - { type: object, required: [state], properties: { state: { enum: [at_risk, attention, unprotected, waiting, copying, safe] } } }
+        findings: { type: array, items: { $ref: "#/components/schemas/Finding" } }
+        nodes: { type: array, items: { $ref: "#/components/schemas/NodeCard" } }
+        folders: { type: array, description: Those of every node., items: { $ref: "#/components/schemas/FolderCard" } }
+    NodeCard:
+      type: object
+      required: [name, self, online, stores]
+      properties:
+        id: { $ref: "#/components/schemas/Id" }
+        name: { type: string }
+        self: { type: boolean }
+        operator: { type: string, description: The user whose node it is. }
+        online: { type: boolean }
+        offline_since: { type: string, format: date-time, description: Only for a node that stores songs. }
+        stores: { type: boolean, description: False with --no-replicas. }
+        disk: { enum: [working, full, read_only, missing, not_responding], description: Only while it is online. }
+        used_bytes: { type: integer, description: Of the songs that it stores. Absent if it has not said so since this node started. }
+        free_bytes: { type: integer, description: For more songs. Only while it is online. }
+        capacity_bytes: { type: integer }
+    FolderCard:
+      type: object
+      description: The fields from `updated` on are absent if the folder's node has published no summary, as releases up to 0.6.0 do.
+      required: [id, path, node, owner, local, online]
+      properties:
+        id: { type: string }
+        path: { type: string }
+        node: { type: string, description: The name of its node. }
+        owner: { type: string }
+        local: { type: boolean, description: This node reads it. }
+        online: { type: boolean, description: Whether its node is. }
+        updated: { type: string, format: date-time, description: When the following was true. }
+        verdict: { enum: [backed_up, in_progress, stuck] }
+        causes: { type: array, description: The kinds of Folder's `causes`., items: { type: string } }
+        notices: { type: array, description: Likewise for its `notices`., items: { type: string } }
+        files: { type: integer }
+        bytes: { type: integer, description: The size of one whole backup. }
+        bytes_left: { type: integer, description: Too high while a node that may have copies is offline. }
+        seconds_left: { type: integer }
+        backed_up_on: { type: array, description: The names of the nodes that had copies when they last answered., items: { type: string } }
+        damaged: { type: integer }
+        changed: { type: integer }
+        deleted: { type: integer }
+        restore_test: { $ref: "#/components/schemas/RestoreTest" }
+    RestoreTest:
+      type: object
+      properties:
+        passed: { type: string, format: date-time, description: When a test last passed. }
+        failed: { type: string, format: date-time, description: "When the last test failed, if it did." }
+    FolderChanges:
+      type: object
+      required: [can_accept, damaged, changed, deleted]
+      properties:
+        can_accept: { type: boolean, description: The caller owns the folder. }
+        damaged: { $ref: "#/components/schemas/FilesByAlbum" }
+        changed: { $ref: "#/components/schemas/FilesByAlbum" }
+        deleted: { $ref: "#/components/schemas/FilesByAlbum" }
+    FilesByAlbum:
+      type: object
+      required: [count, albums]
+      properties:
+        count: { type: integer, description: "Of all such files, also those that are not named." }
+        albums:
           type: array
           items:
             type: object
-            required: [check, severity, detail]
+            required: [directory, command, files]
             properties:
-              check: { enum: [reachability, path, membership, version, issuer, replication, folder, certificate, domain, clock, disk, file_system, sandbox] }
-              severity: { enum: [error, warning, ok] }
-              detail: { type: string, description: What was found and what to do. }
-              message_id: { $ref: "#/components/schemas/MessageId" }
-              message_args: { $ref: "#/components/schemas/MessageArgs" }
+              directory: { type: string, description: Relative to the folder; empty for its root. }
+              command: { type: string, description: "Brings the earlier versions back, as it is typed on the node's host." }
+              files:
+                type: array
+                items:
+                  type: object
+                  required: [name, path_base32]
+                  properties:
+                    name: { type: string, description: Relative to `directory`. }
+                    path_base32: { type: string, description: The exact bytes of its path in the folder. }
+                    reason: { $ref: "#/components/schemas/Message" }
     MessageId: { type: string, examples: [song_not_found], description: "The stable id of `detail`, if it has one. po/es.po lists the ids with their texts." }
     MessageArgs:
       type: array
