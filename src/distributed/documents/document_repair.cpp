@@ -84,6 +84,11 @@ core::Task<Result<v1::ReadDocumentReply>> DocumentRepair::serve_read(v1::ReadDoc
   // Before the read, during which repair may fetch the document and catch up.
   reply.set_unsynchronised(!parts_.is_synchronised(id));
   KADENZA_CO_TRY(auto state, co_await parts_.copies.state(id));
+  if (!state && parts_.copies.held().find(key_of(id))) {
+    // If the store has lost it, the index would keep repair from fetching it again.
+    co_await parts_.copies.refresh(id);
+    if (!parts_.copies.held().find(key_of(id))) occasions_.request_round();
+  }
   if (state && request.state_bytes_max() > 0 && state->size() > request.state_bytes_max()) {
     reply.set_omitted_bytes(static_cast<std::uint32_t>(state->size()));
     reply.set_omitted_version(held_document(id, *state).version.version);
