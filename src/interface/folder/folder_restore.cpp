@@ -18,6 +18,7 @@
 
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
+#include "core/shell_word.hpp"
 #include "interface/folder/folder_view.hpp"
 #include "interface/folder/restore_reporter.hpp"
 #include "interface/folder/restore_selection.hpp"
@@ -29,22 +30,16 @@
 namespace kadenza::interface {
 namespace {
 
-std::string quoted_for_shell(const std::string& word) {
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
-
 std::string folder_command_for(const RestoreOptions& options, const std::string& arguments) {
   if (is_service_folder(options.data)) return fmt::format("{} folder {}", "sudo kadenza", arguments);
   return fmt::format("{} folder {} --data {}",
                      std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza", arguments,
-                     quoted_for_shell(printable(options.data.string())));
+                     core::shell_word(printable(options.data.string())));
 }
 
 /// The packaged service cannot see home directories, and needs kadenza-add-folder to mount one.
 std::string add_command_for(const RestoreOptions& options, const boost::json::value& report) {
-  const auto arguments = quoted_for_shell(text_of(report, "to")) + " --id " + text_of(report, "id");
+  const auto arguments = core::shell_word(text_of(report, "to")) + " --id " + text_of(report, "id");
   if (is_service_folder(options.data)) return "sudo kadenza-add-folder " + arguments;
   return folder_command_for(options, "add " + arguments);
 }
@@ -107,7 +102,7 @@ void print_folder_options(const boost::json::value& plan, Console& console) {
   if (const auto encoding = text_of(plan, "encoding"); !encoding.empty())
     options += " --encoding " + encoding;
   for (const auto& pattern : core::json_texts(plan, "exclude"))
-    options += " --exclude " + quoted_for_shell(printable(pattern));
+    options += " --exclude " + core::shell_word(printable(pattern));
   console.out << (options.empty() ? std::string(tr("It had the default options."))
                                   : trf("Its options:{}", options))
               << '\n';

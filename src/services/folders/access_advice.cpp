@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "core/file_system.hpp"
+#include "core/shell_word.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -21,12 +22,6 @@ std::string own_user_name() {
   std::array<char, 4096> strings{};
   ::getpwuid_r(::geteuid(), &entry, strings.data(), strings.size(), &found);
   return found != nullptr ? found->pw_name : std::to_string(::geteuid());
-}
-
-std::string as_shell_word(const std::string& text) {
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
 }
 
 }  // namespace
@@ -62,11 +57,11 @@ core::Message access_advice(const std::filesystem::path& folder) {
     return core::message("folder_path_blocked",
                          "The node's user may not pass through {}. Allow that with “{}”, then try again.",
                          blocker.string(),
-                         fmt::format("sudo setfacl -m u:{}:x {}", user, as_shell_word(blocker)));
+                         fmt::format("sudo setfacl -m u:{}:x {}", user, core::shell_word(blocker.string())));
   }
   return core::message(
       "folder_forbidden", "The node's user may not read {}. Give it read access with “{}”.", folder.string(),
-      fmt::format("sudo setfacl -R -m u:{0}:rX,d:u:{0}:rX {1}", user, as_shell_word(folder)));
+      fmt::format("sudo setfacl -R -m u:{0}:rX,d:u:{0}:rX {1}", user, core::shell_word(folder.string())));
 }
 
 }  // namespace kadenza::services::folders
