@@ -7,7 +7,7 @@ kadenza_library(kadenza_services_folders
           held_files.cpp lost_references.cpp prune.cpp scan_cache.cpp walk.cpp watcher.cpp
           restore/restore_state.cpp restore/restored_files.cpp restore/restores.cpp restore/shared_options.cpp
           folder_playlists.cpp hung_paths.cpp disc_images.cpp
-          changes/audio_proof.cpp changes/old_tags.cpp changes/originals.cpp changes/review.cpp
+          changes/audio_proof.cpp changes/old_tags.cpp changes/originals.cpp changes/review.cpp verify/restore_test.cpp
   LINK kadenza_core kadenza_rules_ingest kadenza_rules_ingest_library kadenza_rules_scanning kadenza_services_catalogue kadenza_services_file_lists
        kadenza_services_listeners Boost::json fmt)
 target_sources(kadenza_services_folders PRIVATE access_advice.cpp successors.cpp)

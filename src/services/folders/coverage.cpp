@@ -5,7 +5,20 @@
 #include <chrono>
 #include <cmath>
 
+#include "core/plausible_time.hpp"
+
 namespace kadenza::services::folders {
+
+core::WallTime listed_at(const rules::ingest::KnownFile& file) {
+  const auto time = std::max(file.since, file.until);
+  return time == core::WallTime() || core::is_plausible(time) ? time : core::WallTime::max();
+}
+
+core::Message no_other_node() {
+  return core::message("folder_backup_alone",
+                       "No backup: no other node stores songs. Add one with “kadenza cluster invite --friend "
+                       "NAME”.");
+}
 
 FileCoverage coverage_of(const rules::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
                          bool complete) {

@@ -37,6 +37,12 @@ inline bool is_cue_image(const rules::ingest::KnownFile& file) {
 /// hash.
 std::optional<library::FileSong> held_file(const rules::ingest::KnownFile& file);
 
+/// When the entry last changed. One that was made while the clock was not set counts as the latest.
+core::WallTime listed_at(const rules::ingest::KnownFile& file);
+
+/// Why a lone node's folder has no backup.
+core::Message no_other_node();
+
 /// `songs` are the states of `file.songs`, and `complete` is Backup::complete. A present file counts as
 /// backed up only by copies on other nodes, because this node's store may share the folder's disk.
 FileCoverage coverage_of(const rules::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,

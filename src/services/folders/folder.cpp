@@ -290,6 +290,9 @@ Task<void> Folder::scan_once() {
   const auto added = state_.new_bytes - bytes_before;
   const bool is_minor = added < kSampledBytesMin &&
                         state_.list->known().files().size() > kAlwaysSampledFiles + 10 * state_.counts.files;
+  const ScanCounts& counts = state_.counts;
+  if (added > 0 || counts.files + counts.moved > 0) ++progress_.changing_scans;
+  if (counts.suspect + counts.changed + counts.deleted > 0) ++progress_.notable_events;
   if (added > 0 && !is_minor && !std::exchange(sampling_, true))
     background_.spawn([this] { return sample_backup(); });
 }
@@ -313,6 +316,7 @@ Task<Result<void>> Folder::release_copies() {
 
 /// Samples the progress of a running backup, so that a status request has a time estimate at once.
 Task<void> Folder::sample_backup() {
+  ++progress_.notable_events;
   for (bool running = true; running;) {
     const auto began = context_.clock.now();
     const auto now = co_await coverage(false);
@@ -321,6 +325,7 @@ Task<void> Folder::sample_backup() {
     if (running) co_await context_.timers.sleep_until(context_.clock.now() + delay);
   }
   sampling_ = false;
+  ++progress_.notable_events;
 }
 
 Task<bool> Folder::has_caught_up() {

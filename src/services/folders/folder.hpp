@@ -27,6 +27,9 @@ struct FolderProgress {
   bool watching = false;
   std::uint64_t unreadable = 0;                ///< directories and links whose files the scans cannot see
   std::uint64_t requested = 0, completed = 0;  ///< scans that somebody asked for
+  std::uint64_t changing_scans = 0;            ///< scans that found a new, moved or changed file
+  /// Counts the scans that found damage, other audio or a deletion, and the starts and ends of large backups.
+  std::uint64_t notable_events = 0;
   std::optional<core::WallTime> last_scan;
   ScanCounts counts;
   ScanCounts completed_counts;  ///< of the last scan that somebody asked for

@@ -670,6 +670,23 @@ Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::str
   co_return accepted.size();
 }
 
+Task<Result<std::uint64_t>> FolderService::accept_changed(std::string selector, PathSet paths) {
+  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
+  KADENZA_CO_TRY(const auto folder, co_await find_local(selector));
+  std::set<core::Digest> shown;
+  for (const auto& [key, file] : folder->state().list->known().files()) {
+    const auto held = held_file(file);
+    if (held && is_original(key) && paths.contains(path_of_key(key))) shown.insert(held->audio);
+  }
+  OriginalFilter is_given_up = [&](const std::string& changed, const core::Digest& hash) {
+    return paths.contains(changed) && shown.contains(hash);
+  };
+  KADENZA_CO_TRY_VOID(co_await scan_now(folder));
+  KADENZA_CO_TRY(const auto accepted, co_await accept_originals(folder->state(), std::move(is_given_up)));
+  KADENZA_CO_TRY_VOID(co_await folder->state().list.save());
+  co_return accepted.size();
+}
+
 Task<Result<Erased>> FolderService::erase(std::string selector, std::string path, bool dry_run) {
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (path.empty()) {

@@ -88,6 +88,8 @@ class FolderService {
   /// originals there. An erased `path` is read
   /// again instead. Returns the number of paths. kConflict if the folder is offline.
   core::Task<core::Result<std::uint64_t>> accept(std::string selector, std::string path);
+  /// Releases the originals that these files had before the call, and nothing else. Otherwise as accept().
+  core::Task<core::Result<std::uint64_t>> accept_changed(std::string selector, PathSet paths);
   /// Excludes the relative `path`, and deletes its backup at once. The file itself is not touched.
   core::Task<core::Result<Erased>> erase(std::string selector, std::string path, bool dry_run);
 

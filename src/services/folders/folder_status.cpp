@@ -40,6 +40,7 @@ struct CoverageCounter::Listing {
   std::map<std::string, std::vector<library::FileSong>> originals;  ///< by path
   bool complete = true, has_holds = false;
   core::Instant read_at{};
+  core::WallTime last_change{};
 };
 
 namespace {
@@ -173,6 +174,9 @@ class CoverageTally {
     if (!reason.empty()) file.state.reason = std::move(reason);
     if (file.corrupt) name(result_.corrupt, file);
     if (file.suspect) name(result_.suspect, file);
+    file.deleted = known.deleted;
+    if (file.deleted) name(result_.deleted, file);
+    if (file.deleted && known.until != core::WallTime()) deletions_.push_back(known.until);
     if (file.state.coverage != Coverage::kMissing) result_.bytes_needed += file.size;
     count(std::move(file));
   }
@@ -190,8 +194,14 @@ class CoverageTally {
              std::nullopt});
     }
     for (auto& without_entry : changed_) result_.files.push_back(std::move(without_entry.second));
-    for (auto* files : {&result_.files, &result_.corrupt.files, &result_.suspect.files, &result_.gaps.files})
+    for (auto* files : {&result_.files, &result_.corrupt.files, &result_.suspect.files, &result_.gaps.files,
+                        &result_.deleted.files})
       std::ranges::sort(*files, {}, &FolderCoverage::File::path);
+    std::ranges::sort(deletions_);
+    for (auto first = deletions_.begin(); first != deletions_.end(); ++first) {
+      const auto last = std::upper_bound(first, deletions_.end(), *first + std::chrono::days(1));
+      result_.deleted_in_a_day = std::max(result_.deleted_in_a_day, static_cast<std::uint64_t>(last - first));
+    }
     return std::move(result_);
   }
 
@@ -242,6 +252,7 @@ class CoverageTally {
   const library::Backup& backup_;
   std::map<std::size_t, SeenFile> seen_;                 ///< those that no entry has accounted for
   std::map<std::string, FolderCoverage::File> changed_;  ///< likewise
+  std::vector<core::WallTime> deletions_;
   const bool with_files_;
   std::size_t next_song_ = 0, next_file_ = 0;
   FolderCoverage result_;
@@ -275,6 +286,7 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
     if (const auto held = held_file(file); held && is_original(path))
       listing->originals[std::string(path_of_key(path))].push_back(*held);
     if (is_displaced(path) || path.ends_with('/')) return;
+    listing->last_change = std::max(listing->last_change, listed_at(file));
     StatusEntry& entry = listing->entries.emplace_back();
     entry.path_hash = std::hash<std::string>()(path);
     entry.stamp = file.stamp;
@@ -351,6 +363,7 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files, bool scanni
   for (const StatusEntry& entry : listing->entries)
     tally.add(entry, entry.saved && confirmed.contains(entry.shard));
   auto coverage = tally.finish();
+  coverage.last_change = listing->last_change;
   coverage.lacks_holds = coverage.lacks_holds || forgotten;
   coverage.list_backed_up = listing->complete && all_saved && confirmed == shards &&
                             std::ranges::all_of(listing->entries, &StatusEntry::saved);

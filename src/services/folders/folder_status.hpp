@@ -25,7 +25,7 @@ struct FolderCoverage {
     std::uint64_t size = 0;
     FileCoverage state;
     std::optional<core::SongId> song;
-    bool suspect = false, changed = false, corrupt = false;
+    bool suspect = false, changed = false, corrupt = false, deleted = false;
   };
   /// A number of files, and up to kNamedMax of them.
   struct Named {
@@ -49,9 +49,12 @@ struct FolderCoverage {
   Named suspect, gaps;                  ///< gaps are unreadable or too large
   Named changed;                        ///< the paths with originals
   Named corrupt;                        ///< damaged since before their first scan
+  Named deleted;                        ///< and not pruned
+  std::uint64_t deleted_in_a_day = 0;   ///< the most of those that went within 24 hours
+  core::WallTime last_change{};         ///< the latest listed_at() of all entries
   std::uint64_t original_bytes = 0;     ///< of the originals that have a copy
   std::uint64_t images_left_out = 0;    ///< files that may be disc images
-  std::vector<core::NodeHealth> nodes;  ///< the other nodes that store songs
+  std::vector<core::NodeHealth> nodes;  ///< the other storing nodes; `songs` counts this folder's files
   OldTags old_tags;
   bool backup_possible = false;
   bool list_backed_up = false;  ///< another node has the whole file list

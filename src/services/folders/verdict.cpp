@@ -85,6 +85,14 @@ std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const F
                     coverage.unchanged_for / std::chrono::minutes(1), online)};
 }
 
+/// Deleting an album now and then is ordinary. Many are 100 files in a day, or 10 if that is a tenth of all.
+bool have_many_vanished(const FolderCoverage& coverage) {
+  constexpr std::uint64_t kFew = 10, kMany = 100, kShare = 10;
+  std::uint64_t files = 0;
+  for (const auto& counted : coverage.counts) files += counted.files;
+  return coverage.deleted_in_a_day >= std::clamp(files / kShare, kFew, kMany);
+}
+
 std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const FolderCoverage& coverage) {
   std::vector<Verdict::Cause> notices;
   if (coverage.changed.count > 0) {
@@ -95,6 +103,15 @@ std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const Fol
                                   "change, and “kadenza folder accept PATH” gives up the earlier audio.",
                                   coverage.changed.count, first_paths(coverage.changed),
                                   (coverage.original_bytes + kMegabyte - 1) / kMegabyte)});
+  }
+  if (have_many_vanished(coverage)) {
+    notices.push_back(
+        {"vanished",
+         core::message(
+             "folder_notice_vanished",
+             "Files that have vanished from the folder: {} ({}). “kadenza folder restore {}” writes "
+             "them back. If you meant to delete them, run “kadenza folder prune {} --all”.",
+             coverage.deleted.count, first_paths(coverage.deleted), settings.id, settings.id)});
   }
   if (coverage.old_tags.dropping) {
     notices.push_back({"dropping_old_tags",
@@ -135,10 +152,7 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
   verdict.notices = notices_of(progress.settings, *coverage);
   const bool has_work = coverage->files_left > 0 || coverage->retried > 0 || !coverage->list_backed_up;
   if (!coverage->backup_possible) {
-    causes.push_back(
-        {"no_other_node", core::message("folder_backup_alone",
-                                        "No backup: no other node stores songs. Add one with “kadenza "
-                                        "cluster invite --friend NAME”.")});
+    causes.push_back({"no_other_node", no_other_node()});
   } else if (auto obstacle = has_work ? obstacle_to_copying(progress.settings.id, *coverage) : std::nullopt) {
     causes.push_back(std::move(*obstacle));
   }

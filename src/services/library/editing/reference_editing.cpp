@@ -357,11 +357,9 @@ class FolderSongs final : public ReferencedSongs {
                     [self = cluster->self()](const NodeInventory& other) { return other.node.id == self; });
       backup.complete = std::ranges::all_of(
           others, [](const auto& other) { return other.node.counted || !other.node.stores; });
-      for (const NodeInventory& other : others) {
-        if (other.node.stores) backup.nodes.push_back(other.node);
-      }
+      const auto storing = std::ranges::count_if(others, [](const auto& other) { return other.node.stores; });
       backup.copies_wanted =
-          std::min(std::max(cluster->replicas(), 2U) - 1, static_cast<std::uint32_t>(backup.nodes.size()));
+          std::min(std::max(cluster->replicas(), 2U) - 1, static_cast<std::uint32_t>(storing));
     }
     for (std::span<const FileSong> rest(songs); !rest.empty();) {
       const auto page = rest.first(std::min(rest.size(), kBackupRowsAtOnce));
@@ -369,6 +367,9 @@ class FolderSongs final : public ReferencedSongs {
       rest = rest.subspan(page.size());
     }
     KADENZA_CO_TRY(backup.files, co_await held_copies_.count(std::move(folder), files, others));
+    for (const NodeInventory& other : others) {
+      if (other.node.stores) backup.nodes.push_back(other.node);
+    }
     co_return backup;
   }
 

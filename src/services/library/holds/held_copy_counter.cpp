@@ -82,7 +82,7 @@ Task<Result<std::vector<bool>>> HeldCopyCounter::are_active(std::string folder,
 
 Task<Result<std::vector<Backup::File>>> HeldCopyCounter::count(std::string folder,
                                                                std::span<const FileSong> files,
-                                                               std::span<const NodeInventory> others) {
+                                                               std::span<NodeInventory> others) {
   std::vector<Backup::File> states(files.size());
   if (files.empty()) co_return states;
   const auto executor = co_await boost::asio::this_coro::executor;
@@ -110,7 +110,10 @@ Task<Result<std::vector<Backup::File>>> HeldCopyCounter::count(std::string folde
     hold.audio = files[i].audio;
     if (state.held) {
       const auto copies = count_copies(hold, others);
-      for (const std::size_t node : copies.stored) state.copies += others[node].node.stores ? 1 : 0;
+      for (const std::size_t node : copies.stored) {
+        state.copies += others[node].node.stores ? 1 : 0;
+        ++others[node].node.songs;
+      }
     }
     if (files[i].only_copies) continue;
     if (state.copies == 0 && own.empty()) {

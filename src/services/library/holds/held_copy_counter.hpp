@@ -22,11 +22,11 @@ class HeldCopyCounter {
  public:
   explicit HeldCopyCounter(const Editing& editing) : editing_(editing) {}
 
-  /// Returns one result per file, in the order of `files`. Fails if this node cannot read its catalogue or
-  /// its store.
+  /// Returns one result per file, in the order of `files`, and adds each copy to its node's `songs`. Fails if
+  /// this node cannot read its catalogue or its store.
   core::Task<core::Result<std::vector<Backup::File>>> count(std::string folder,
                                                             std::span<const FileSong> files,
-                                                            std::span<const NodeInventory> others);
+                                                            std::span<NodeInventory> others);
 
  private:
   struct Remembered {

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+
+#include "core/clock.hpp"
+#include "core/timers.hpp"
+#include "distributed/kademlia/contact.hpp"
+#include "services/folders/verify/remote_backup.hpp"
+
+namespace kadenza::distributed {
+
+class Member;
+
+/// Reads documents and files from the other members, never from this node's stores or caches. It keeps no
+/// state. What it is given outlives it.
+class OtherNodes final : public services::folders::RemoteBackup {
+ public:
+  OtherNodes(Member& member, const core::Clock& clock, core::Timers& timers)
+      : member_(member), clock_(clock), timers_(timers) {}
+
+  core::Task<core::Result<Read>> read(std::string name, core::Deadline deadline) override;
+  core::Task<core::Result<services::documents::Document>> edit(std::string name, Change change,
+                                                               core::Deadline deadline) override;
+  core::Task<core::Result<void>> fetch(File file, bool in_background) override;
+
+ private:
+  core::Task<core::Result<void>> fetch_from(kademlia::Contact source, File file, bool in_background);
+
+  Member& member_;
+  const core::Clock& clock_;
+  core::Timers& timers_;
+};
+
+}  // namespace kadenza::distributed
