@@ -7,6 +7,10 @@ groups:
         for: 15m
         annotations:
           summary: "{{ $labels.instance }} is offline. Start it, or remove it from the cluster."
+      - alert: KadenzaProblem
+        expr: kadenza_problem_since_timestamp_seconds
+        annotations:
+          summary: "{{ $labels.instance }} has the problem {{ $labels.id }}. Run kadenza doctor there."
       - alert: KadenzaNodeIsolated
         expr: kadenza_network_link_suspected == 1
         for: 10m

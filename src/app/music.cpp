@@ -400,6 +400,10 @@ core::MusicLibrary& Music::library() {
   return *parts_->library;
 }
 
+Member& Music::member() {
+  return *parts_->member;
+}
+
 const transfer::Uplink& Music::uplink() {
   return parts_->member->holder().uplink();
 }

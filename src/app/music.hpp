@@ -20,6 +20,9 @@
 #include "core/task.hpp"
 #include "distributed/kademlia/contact.hpp"
 
+namespace kadenza::distributed {
+class Member;
+}
 namespace kadenza::distributed::documents {
 class Copies;
 class Documents;
@@ -79,6 +82,7 @@ class Music {
   /// Drops what was cached of this row's file while it played through this node. Blocking; any thread.
   void evict(const core::Song& row);
   core::Network& network();
+  distributed::Member& member();
   const distributed::transfer::Uplink& uplink();
   /// On any thread.
   core::Task<core::Result<core::LibraryHealth>> check_health();

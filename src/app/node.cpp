@@ -33,12 +33,16 @@
 #include "core/log.hpp"
 #include "core/loopback.hpp"
 #include "core/plausible_time.hpp"
+#include "core/shell_word.hpp"
 #include "core/spawn.hpp"
 #include "core/system_timers.hpp"
 #include "distributed/control/account_commands.hpp"
 #include "distributed/documents/copies.hpp"
 #include "distributed/member_upkeep.hpp"
 #include "distributed/notices/exchange.hpp"
+#include "distributed/other_nodes.hpp"
+#include "interface/i18n.hpp"
+#include "interface/stopped_node.hpp"
 #include "middleware/token_store.hpp"
 #include "operations/doctor/doctor.hpp"
 #include "operations/domain/domain.hpp"
@@ -50,6 +54,7 @@
 #include "operations/joining/reverse_join.hpp"
 #include "operations/joining/standing.hpp"
 #include "operations/joining/successor.hpp"
+#include "operations/problems/monitor.hpp"
 #include "operations/scrobbling.hpp"
 #include "operations/storage/ballast.hpp"
 #include "operations/storage/data_folder.hpp"
@@ -108,6 +113,12 @@ views::HttpOptions http_options(const interface::ServeOptions& options, std::opt
   if (options.public_url) http.public_url = options.public_url->url;
   http.version = KADENZA_VERSION;
   return http;
+}
+
+operations::HostCommand host_command(const std::filesystem::path& data) {
+  if (interface::is_service_folder(data)) return {"sudo kadenza"};
+  if (data == interface::default_data_folder()) return {};
+  return {"kadenza", " --data " + core::shell_word(std::filesystem::absolute(data).string())};
 }
 
 /// Where this machine's command line finds a listener.
@@ -174,6 +185,7 @@ struct Node::Parts {
   core::Task<void> await_documents();
   core::Task<void> ready_when_joined();
   services::accounts::PasswordAccounts& accounts();
+  std::string name() const { return cluster ? cluster->name() : asio::ip::host_name(); }
   std::vector<std::string> urls() const;
   void announce_urls(const interface::ServeOptions& options);
   void leave_local_tokens();
@@ -214,6 +226,7 @@ struct Node::Parts {
   std::unique_ptr<PersonalData> personal_data;
   std::unique_ptr<distributed::notices::Exchange> notices;  ///< none: --standalone
   std::unique_ptr<operations::Scrobbling> scrobbling;
+  std::unique_ptr<distributed::OtherNodes> other_nodes;  ///< none: --standalone
   std::unique_ptr<operations::LibraryFolders> folders;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
   std::atomic<bool> has_transcoder = false;  ///< the folders start before it
@@ -221,6 +234,7 @@ struct Node::Parts {
   std::optional<operations::Ballast> ballast;
   std::unique_ptr<operations::HealthMonitor> health;
   std::unique_ptr<operations::Doctor> doctor;
+  std::unique_ptr<operations::ProblemMonitor> problems;
   std::unique_ptr<views::HttpServer> http;
   std::vector<std::string> public_urls;  ///< set before `listening`
   std::atomic<bool> listening = false;   ///< `http` has its addresses
@@ -292,6 +306,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
     cluster->watch_addresses(announce);
     cluster_domain->start(http->addresses(), *users, announce);
   }
+  problems->start();
   return {};
 }
 
@@ -456,7 +471,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
       .disk = folder_readers.get_executor(),
       .directory = options.data / "folders",
       .private_directories = std::move(own),
-      .node = cluster ? cluster->name() : asio::ip::host_name(),
+      .node = name(),
       .scan_every = options.scan_every,
       .first_admin = first_admin,
       .on_held = [this] { folders_held = true; }};
@@ -474,8 +489,11 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
     if (has_transcoder) transcoder->evict(row.audio);
   };
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
-  folders =
-      std::make_unique<operations::LibraryFolders>(std::move(service), music ? &music->uplink() : nullptr);
+  if (music) other_nodes = std::make_unique<distributed::OtherNodes>(music->member(), clock, timers);
+  const operations::BackupMonitor::Options monitoring{music ? &music->uplink() : nullptr, other_nodes.get(),
+                                                      options.check_every};
+  folders = std::make_unique<operations::LibraryFolders>(std::move(service), monitoring,
+                                                         host_command(options.data));
   folders->add_commands(control);
   wait_for(folders->start());
   return {};
@@ -503,12 +521,24 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
                                 .cluster = cluster.get(),
                                 .domain = cluster_domain.get(),
                                 .network = music ? &music->network() : nullptr,
+                                .member = music ? &music->member() : nullptr,
+                                .accounts = accounts(),
+                                .node = name(),
                                 .clock = clock,
                                 .io = io.get_executor(),
                                 .blocking = blocking.get_executor()});
-  control.add("doctor", [this](boost::json::object) -> core::Task<Result<boost::json::value>> {
-    co_return co_await doctor->examine();
-  });
+  problems = std::make_unique<operations::ProblemMonitor>(
+      operations::ProblemMonitor::Parts{.doctor = *doctor,
+                                        .folders = *folders,
+                                        .data = options.data,
+                                        .urls = options.notify,
+                                        .voice = {name(), interface::translated, host_command(options.data)},
+                                        .period = options.check_every,
+                                        .clock = clock,
+                                        .timers = timers,
+                                        .io = io.get_executor(),
+                                        .blocking = blocking.get_executor()});
+  problems->add_commands(control);
   const auto known_urls = [this, configured = options.public_url.has_value()] {
     auto known = listening ? public_urls : std::vector<std::string>();
     const std::string outside = cluster_domain && !configured ? cluster_domain->best_url() : "";
@@ -566,10 +596,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   dependencies.ingest = &library->ingest();
   dependencies.check_writable = [this] { return check_writable(); };
   dependencies.announced_urls = [this] { return public_urls; };
-  dependencies.doctor = [this]() -> core::Task<std::string> {
-    const auto findings = co_await doctor->examine();
-    co_return boost::json::serialize(findings);
-  };
+  dependencies.problems = problems.get();
   dependencies.folders = folders.get();
   dependencies.listeners = &personal_data->listeners();
   transcoder = std::make_unique<services::transcoding::SandboxTranscoder>(
@@ -705,6 +732,7 @@ void Node::stop() {
   // Before the server, which would wait for the long polls.
   if (parts.personal_data) parts.wait_for(parts.personal_data->sessions().stop());
   if (parts.http) parts.wait_for(parts.http->stop());
+  if (parts.problems) parts.wait_for(parts.problems->stop());
   if (parts.notices) parts.wait_for(parts.notices->stop());
   if (parts.scrobbling) parts.wait_for(parts.scrobbling->stop());
   if (parts.cluster_domain) parts.wait_for(parts.cluster_domain->stop());

@@ -12,6 +12,7 @@
 #include "interface/health_command.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/commands.hpp"
+#include "interface/notify_command.hpp"
 #include "interface/replication_command.hpp"
 #include "interface/scrobble_command.hpp"
 #include "interface/trash/trash_command.hpp"
@@ -107,6 +108,7 @@ CommandLine::CommandLine(const std::string& version)
   add_domain_command(*this);
   add_scrobble_command(*this);
   add_doctor_command(*this);
+  add_notify_command(*this);
   add_health_command(*this);
   add_rpc();
   add_proxy();
@@ -205,9 +207,10 @@ void CommandLine::add_serve() {
       ->take_all()
       ->expected(1)
       ->allow_extra_args(false);
-  setting(serve->add_option("--scan-every", serve_.scan_every,
-                            tr("Time between scans of library folders (default: 1h, or 5m without inotify)")),
-          tr("TIME"));
+  setting(
+      serve->add_option("--scan-every", serve_.scan_every,
+                        tr("Time between scans of library folders (default: daily, or 5m without inotify)")),
+      tr("TIME"));
   setting(serve->add_option("--http", serve_.http, tr("Address to listen on; may be repeated")),
           tr("HOST:PORT"))
       ->take_all()
@@ -297,6 +300,18 @@ void CommandLine::add_repair_options() {
                                   tr("Check all stored audio for corruption once in this time")),
                 tr("TIME"))
       ->capture_default_str();
+  serve_setting(
+      serve->add_option("--check-every", serve_.check_every, tr("Look for signs of problems this often")),
+      tr("TIME"))
+      ->capture_default_str();
+  serve_setting(
+      serve->add_option("--notify", serve_.notify,
+                        tr("Apprise URL to tell when music is at risk; may be repeated. Keep one with "
+                           "a password in config.toml")),
+      "URL")
+      ->take_all()
+      ->expected(1)
+      ->allow_extra_args(false);
 }
 
 void CommandLine::add_network_options() {
@@ -720,6 +735,8 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   KADENZA_TRY(options.grace, parse_duration(serve_.grace));
   KADENZA_TRY(options.repair_rate, parse_size(serve_.repair_rate));
   KADENZA_TRY(options.scrub_every, parse_duration(serve_.scrub_every));
+  KADENZA_TRY(options.check_every, parse_duration(serve_.check_every));
+  options.notify = serve_.notify;
   options.tls_certificate = path(serve_.tls_certificate);
   options.tls_key = path(serve_.tls_key);
   if (!serve_.public_url.empty()) {

@@ -226,6 +226,8 @@ class CommandLine {
     std::string repair_rate = "20MB";
     std::string search_index = "1GB";
     std::string scrub_every = "30d";
+    std::string check_every = "1m";
+    std::vector<std::string> notify;
     std::string public_url;
     bool https = false;
     std::vector<std::string> https_names;

@@ -53,6 +53,28 @@ core::Result<void> check_network(const NetworkOptions& network) {
   return {};
 }
 
+/// Each becomes a line of Apprise's configuration. An error does not repeat it, since it is a secret.
+core::Result<void> check_notify_urls(const std::vector<std::string>& urls) {
+  constexpr std::size_t kUrlsMax = 10, kUrlBytesMax = 4000;
+  if (urls.size() > kUrlsMax)
+    return core::fail(core::Errc::kInvalidArgument, trf("serve.notify takes at most {} URLs.", kUrlsMax));
+  for (std::size_t i = 0; i < urls.size(); ++i) {
+    const std::string& url = urls[i];
+    const auto scheme =
+        url.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
+    const bool has_scheme =
+        scheme != 0 && scheme != std::string::npos && url.substr(scheme).starts_with("://");
+    if (has_scheme && url.size() <= kUrlBytesMax &&
+        std::ranges::none_of(url, [](unsigned char c) { return c <= ' '; }))
+      continue;
+    return core::fail(core::Errc::kInvalidArgument,
+                      trf("URL {} of serve.notify is not an Apprise URL of at most {} bytes. Write it like "
+                          "ntfys://HOST/TOPIC, with %20 for a space.",
+                          i + 1, kUrlBytesMax));
+  }
+  return {};
+}
+
 }  // namespace
 
 core::Error listens_to_itself(std::string_view host) {
@@ -137,6 +159,7 @@ core::Result<std::chrono::seconds> parse_duration(std::string_view text) {
 }
 
 core::Result<void> check_serve_options(const ServeOptions& options) {
+  KADENZA_TRY_VOID(check_notify_urls(options.notify));
   const bool tls = (options.tls_certificate && options.tls_key) || options.https;
   if (options.tls_certificate.has_value() != options.tls_key.has_value()) {
     return core::fail(core::Errc::kInvalidArgument, tr("--tls-cert and --tls-key must be given together."));

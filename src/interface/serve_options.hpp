@@ -81,6 +81,8 @@ struct ServeOptions {
   std::chrono::seconds grace{};       ///< until a silent node's copies are made again
   std::uint64_t repair_rate = 0;      ///< bytes per second
   std::chrono::seconds scrub_every{};
+  std::chrono::seconds check_every{60};                  ///< between looks for problems
+  std::vector<std::string> notify;                       ///< Apprise URLs; secret
   std::optional<std::filesystem::path> tls_certificate;  ///< PEM chain; set together with tls_key
   std::optional<std::filesystem::path> tls_key;
   bool https = false;                      ///< with a certificate of the cluster's web authority

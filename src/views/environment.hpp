@@ -42,6 +42,7 @@ namespace kadenza::views {
 class DomainSource;
 class FolderSource;
 class HealthSource;
+class ProblemSource;
 
 /// What every handler may use; owned by the server, lives as long as its connections. Thread-safe.
 struct Environment {
@@ -49,13 +50,13 @@ struct Environment {
   core::Accounts& accounts;
   core::Network* network;  ///< null = this node is alone
   Site site;
-  std::function<std::string()> web_authority;       ///< may be null
-  std::function<core::Task<std::string>()> doctor;  ///< likewise
-  HealthSource* health;                             ///< likewise
-  FolderSource* folders = nullptr;                  ///< likewise
-  core::Users* users;                               ///< likewise
-  core::Listeners* listeners;                       ///< likewise
-  core::Transcoder* transcoder;                     ///< likewise
+  std::function<std::string()> web_authority;  ///< may be null
+  ProblemSource* problems;                     ///< likewise
+  HealthSource* health;                        ///< likewise
+  FolderSource* folders = nullptr;             ///< likewise
+  core::Users* users;                          ///< likewise
+  core::Listeners* listeners;                  ///< likewise
+  core::Transcoder* transcoder;                ///< likewise
   /// As in HttpDependencies.
   std::function<core::Task<core::Result<std::string>>(
       std::string name, std::optional<std::string> friend_name, std::chrono::seconds)>

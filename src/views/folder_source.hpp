@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "core/accounts.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/task.hpp"
 
 namespace kadenza::views {
+
+/// Of each kind in FolderSource::changes(), and in one accept_changed().
+inline constexpr std::size_t kChangedFilesMax = 1000;
 
 /// What monitoring needs to know of one folder.
 struct FolderGauges {
@@ -19,8 +24,8 @@ struct FolderGauges {
   std::uint64_t pending_bytes = 0, suspect_files = 0, unreadable = 0;
 };
 
-/// The HTTP server's interface to this node's library folders. It can report on them and rescan them, but
-/// cannot add one. Thread-safe.
+/// The HTTP server's interface to this node's library folders. It can report on them, rescan them and accept
+/// changes, but cannot add one. Thread-safe.
 class FolderSource {
  public:
   virtual ~FolderSource() = default;
@@ -32,6 +37,13 @@ class FolderSource {
   virtual core::Task<bool> is_scanning() = 0;
   /// Returns the cached gauges without waiting for other nodes, and starts a refresh if they are stale.
   virtual core::Task<std::vector<FolderGauges>> gauges() = 0;
+  /// The JSON of GET /api/v1/folders/{id}/changes. kNotFound unless this node reads the folder.
+  virtual core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) = 0;
+  /// Moves the earlier audio of these changed files to the trash, and returns their number. kForbidden unless
+  /// `by` owns the folder.
+  virtual core::Task<core::Result<std::uint64_t>> accept_changed(std::string id,
+                                                                 std::vector<std::string> paths,
+                                                                 core::Principal by) = 0;
 
   using SongFiles = std::vector<std::pair<std::string, core::SongId>>;
   /// The relative path of each song in the folders of all nodes, as far as their lists can be read.

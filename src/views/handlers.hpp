@@ -15,7 +15,6 @@ core::Task<Response> get_web_authority(Environment& environment, Request& reques
 core::Task<Response> get_library_health(Environment& environment, Request& request);
 core::Task<Response> get_folders(Environment& environment, Request& request);
 core::Task<Response> post_folder_scan(Environment& environment, Request& request);
-core::Task<Response> get_doctor(Environment& environment, Request& request);
 
 core::Task<Response> get_network(Environment& environment, Request& request);
 core::Task<Response> get_holders(Environment& environment, Request& request);

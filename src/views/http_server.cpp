@@ -70,7 +70,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .network = dependencies.network,
                     .site = dependencies.site,
                     .web_authority = std::move(dependencies.web_authority),
-                    .doctor = std::move(dependencies.doctor),
+                    .problems = dependencies.problems,
                     .health = dependencies.health,
                     .folders = dependencies.folders,
                     .users = dependencies.users,

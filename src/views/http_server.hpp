@@ -44,6 +44,7 @@ namespace kadenza::views {
 class DomainSource;
 class FolderSource;
 class HealthSource;
+class ProblemSource;
 
 /// What the server speaks to. The references outlive the server and every thread of its executor.
 struct HttpDependencies {
@@ -56,8 +57,7 @@ struct HttpDependencies {
   Site site;                                      ///< the web player; empty = none
   /// The authority that listeners install, in PEM form, for GET /ca.pem; null or empty text = none.
   std::function<std::string()> web_authority;
-  /// Runs the node's checks and returns the JSON of GET /api/v1/doctor; null = none.
-  std::function<core::Task<std::string>()> doctor;
+  ProblemSource* problems = nullptr;       ///< null = none
   HealthSource* health = nullptr;          ///< null = none
   FolderSource* folders = nullptr;         ///< null = none
   core::Users* users = nullptr;            ///< null = no user management

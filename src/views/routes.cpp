@@ -9,6 +9,7 @@
 #include "views/ingest/routes.hpp"
 #include "views/problem.hpp"
 #include "views/router.hpp"
+#include "views/safety.hpp"
 #include "views/transcoding.hpp"
 #include "views/trash.hpp"
 
@@ -75,7 +76,6 @@ std::vector<Route> library_routes() {
       {verb::get, "/api/v1/songs/{id}/holders", kLogIn, get_holders, {}},
       {verb::get, "/api/v1/network", kLogIn, as_query<get_network>, {}},
       {verb::get, "/api/v1/network/lookup/{key}", kLogIn, get_lookup, {}},
-      {verb::get, "/api/v1/doctor", kAdmin, get_doctor, {}},
       {verb::get, "/api/v1/health", kAdmin, get_library_health, {}},
       {verb::get, "/api/v1/folders", kAdmin, get_folders, {}},
       {verb::post, "/api/v1/folders/scan", kAdmin, post_folder_scan, {}},
@@ -93,6 +93,7 @@ std::span<const Route> routes() {
     add(library_routes());
     add(correction_routes());
     add(trash_routes());
+    add(safety_routes());
     add(listening::annotation_routes());
     add(listening::backup_routes());
     add(listening::import_routes());

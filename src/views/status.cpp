@@ -9,6 +9,7 @@
 #include "views/handlers.hpp"
 #include "views/health_source.hpp"
 #include "views/network_metrics.hpp"
+#include "views/safety.hpp"
 #include "views/scrobbling_metrics.hpp"
 
 namespace kadenza::views {
@@ -65,20 +66,13 @@ core::Task<Response> get_metrics(Environment& environment, Request& request) {
         "kadenza_domain_certificate_expiry_timestamp_seconds", std::chrono::system_clock::to_time_t(*end));
   }
   if (environment.scrobbling != nullptr) text += scrobbling_metrics(*environment.scrobbling);
+  if (environment.problems != nullptr) text += problem_metrics(environment.problems->gauges());
   if (environment.folders != nullptr) {
     const auto folders = co_await environment.folders->gauges();
     text += folder_metrics(folders);
   }
   auto response =
       text_response(http::status::ok, "text/plain; version=0.0.4; charset=utf-8", std::move(text));
-  response.add("Cache-Control", "no-store");
-  co_return response;
-}
-
-core::Task<Response> get_doctor(Environment& environment, Request&) {
-  if (!environment.doctor) co_return problem({core::Errc::kNotFound, "There is nothing at this URL."});
-  auto findings = co_await environment.doctor();
-  auto response = json_response(std::move(findings));
   response.add("Cache-Control", "no-store");
   co_return response;
 }

@@ -24,6 +24,7 @@
 #include "interface/folder/folder_view.hpp"
 #include "interface/folder/restore_selection.hpp"
 #include "interface/folder/seed_command.hpp"
+#include "interface/folder/verify_command.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/progress.hpp"
@@ -124,7 +125,8 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
     }
     console.out << trf("The node reads {} in place. “kadenza folder status” shows its scan and backup.",
                        text_of(added, "path"))
-                << '\n';
+                << '\n'
+                << tr("To be told when the backup is at risk, see “kadenza notify --help”.") << '\n';
   });
 }
 
@@ -530,6 +532,11 @@ void add_folder_command(CommandLine& line) {
   selector(scan);
   scan->add_flag("--full", options->full, tr("Read unchanged files too"));
   scan_flags(scan);
+
+  selector(command("verify", tr("Test the backup by restoring a sample from the other nodes"),
+                   [](const CommandLine& given, const FolderOptions& chosen, Console& console) {
+                     return run_folder_verify(given, folder_selector(chosen.folder), console);
+                   }));
 
   add_seed_command(line, *folder);
 

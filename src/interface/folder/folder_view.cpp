@@ -26,6 +26,8 @@ const char* verdict_label(const boost::json::value& folder) {
   const auto is_restore = [](const boost::json::value& one) { return text_of(one, "kind") == "restoring"; };
   if (std::ranges::any_of(list_of(folder, "causes"), is_restore)) return tr("Restore stuck");
   if (std::ranges::any_of(list_of(folder, "notices"), is_restore)) return tr("Restore in progress");
+  const auto is_test = [](const boost::json::value& one) { return text_of(one, "kind") == "restore_test"; };
+  if (std::ranges::any_of(list_of(folder, "causes"), is_test)) return tr("Restore test failed");
   if (verdict == "backed_up")
     return list_of(folder, "causes").empty() ? tr("Backed up") : tr("Backed up, with damaged files");
   if (verdict == "in_progress") return tr("Backup in progress");
@@ -179,6 +181,15 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   }
   table.print(console, 2);
   print_backup_estimate(console, folder);
+  if (const auto& test = core::json_member(folder, "restore_test");
+      test.is_object() && core::json_flag(core::json_at(folder, "/backup/possible"))) {
+    const auto passed = text_of(test, "passed").substr(0, 10);
+    console.out << "  "
+                << (passed.empty()
+                        ? tr("No restore test has passed yet. “kadenza folder verify” runs one now.")
+                        : trf("The restore test last passed on {}.", passed))
+                << '\n';
+  }
   if (folder.as_object().contains("companions") && !core::json_flag(folder, "companions"))
     console.out << "  "
                 << tr("Only songs are backed up. Run “kadenza folder add” on it again to include covers, "

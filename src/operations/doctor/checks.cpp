@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -15,6 +16,7 @@ namespace kadenza::operations {
 namespace {
 
 constexpr std::uint64_t kDiskFullBytes = 100'000'000;
+/// Or a fiftieth of a large disk, which a backup fills quickly.
 constexpr std::uint64_t kDiskLowBytes = 2'000'000'000;
 /// Certificates are renewed when a third of their validity is left: 30 days for HTTPS, 121 for nodes.
 constexpr std::chrono::days kHttpsOverdue{14};
@@ -25,11 +27,19 @@ class Check {
  public:
   Check(std::vector<Finding>& all, std::string_view name) : all_(all), name_(name), before_(all.size()) {}
 
-  void error(core::Message detail) { all_.push_back({name_, Finding::Severity::kError, std::move(detail)}); }
-  void warn(core::Message detail) { all_.push_back({name_, Finding::Severity::kWarning, std::move(detail)}); }
+  /// The result is valid until the next finding.
+  Finding& error(core::Message detail, Topic topic = {}) {
+    return all_.emplace_back(Finding{name_, Finding::Severity::kError, std::move(detail), std::move(topic)});
+  }
+  Finding& warn(core::Message detail, Topic topic = {}) {
+    return all_.emplace_back(
+        Finding{name_, Finding::Severity::kWarning, std::move(detail), std::move(topic)});
+  }
+  void unknown(ProblemKind kind, std::string key) { all_.push_back(unknown_finding({kind, std::move(key)})); }
   void ok(core::Message detail) { all_.push_back({name_, Finding::Severity::kOk, std::move(detail)}); }
   void otherwise_ok(core::Message detail) {
-    if (all_.size() == before_) ok(std::move(detail));
+    const auto is_unknown = [](const Finding& one) { return one.severity == Finding::Severity::kUnknown; };
+    if (std::ranges::all_of(std::span(all_).subspan(before_), is_unknown)) ok(std::move(detail));
   }
 
  private:
@@ -38,49 +48,64 @@ class Check {
   std::size_t before_;
 };
 
+std::optional<core::Message> audio_disk_failure(core::DiskState state, const std::string& folder) {
+  switch (state) {
+    case core::DiskState::kWorking:
+    case core::DiskState::kFull:
+      break;
+    case core::DiskState::kReadOnly:
+      return core::message("audio_disk_read_only",
+                           "{} is read-only, so this node cannot store songs. Check the disk and "
+                           "the folder's permissions, and mount it read-write. No restart is needed.",
+                           folder);
+    case core::DiskState::kMissing:
+      return core::message("audio_disk_missing",
+                           "The disk of {} is missing or failing. Plug it in and mount it again; no "
+                           "restart is needed. If it is dead, stop the node, delete the link “blobs” in "
+                           "the data folder, mount a new disk and start the node.",
+                           folder);
+    case core::DiskState::kNotResponding:
+      return core::message("audio_disk_not_responding",
+                           "The disk of {} does not respond. Check the NAS or the cable. The node "
+                           "uses it again when it answers.",
+                           folder);
+  }
+  return std::nullopt;
+}
+
 void check_audio_disk(const NodeFacts& facts, Check& check) {
   const std::string folder = facts.audio_folder.string();
-  switch (facts.audio_disk) {
-    case core::DiskState::kWorking:
-      return;
-    case core::DiskState::kFull:
-      return check.warn(core::message("audio_disk_full",
-                                      "The disk of {} is full, so this node stores no more songs. Free some "
-                                      "space, move the audio to a larger disk with --audio, or add a node.",
-                                      folder));
-    case core::DiskState::kReadOnly:
-      return check.error(
-          core::message("audio_disk_read_only",
-                        "{} is read-only, so this node cannot store songs. Check the disk and "
-                        "the folder's permissions, and mount it read-write. No restart is needed.",
-                        folder));
-    case core::DiskState::kMissing:
-      return check.error(
-          core::message("audio_disk_missing",
-                        "The disk of {} is missing or failing. Plug it in and mount it again; no "
-                        "restart is needed. If it is dead, stop the node, delete the link “blobs” in "
-                        "the data folder, mount a new disk and start the node.",
-                        folder));
-    case core::DiskState::kNotResponding:
-      return check.error(
-          core::message("audio_disk_not_responding",
-                        "The disk of {} does not respond. Check the NAS or the cable. The node "
-                        "uses it again when it answers.",
-                        folder));
+  if (auto failure = audio_disk_failure(facts.audio_disk, folder)) {
+    check.error(std::move(*failure), {ProblemKind::kDiskFailed, "audio", folder});
+    check.unknown(ProblemKind::kDiskFull, "audio");
+    check.unknown(ProblemKind::kDiskLow, "audio");
+  } else if (facts.audio_disk == core::DiskState::kFull) {
+    check.warn(core::message("audio_disk_full",
+                             "The disk of {} is full, so this node stores no more songs. Free some "
+                             "space, move the audio to a larger disk with --audio, or add a node.",
+                             folder),
+               {ProblemKind::kDiskFull, "audio", folder});
   }
 }
 
 void check_member_disks(const NodeFacts& facts, Check& check) {
-  if (!facts.cluster || !facts.health) return;
-  for (const auto& node : facts.health->nodes) {
-    if (!node.disk || !node.stores || node.id == facts.cluster->network.self) continue;
-    if (node.disk->state == core::DiskState::kFull) {
+  if (!facts.cluster) return;
+  for (const auto& member : facts.cluster->network.members) {
+    const auto node = facts.health ? facts.health->of(member.id) : core::NodeHealth();
+    const std::string key = member.id.text();
+    if (member.self || !node.stores) continue;
+    if (!node.disk) {
+      check.unknown(ProblemKind::kDiskFull, key);
+      check.unknown(ProblemKind::kDiskFailed, key);
+    } else if (node.disk->state == core::DiskState::kFull) {
       check.warn(core::message("member_disk_full",
-                               "The disk of {} is full. Free some space there, or add a node.", node.name));
+                               "The disk of {} is full. Free some space there, or add a node.", node.name),
+                 {ProblemKind::kDiskFull, key, node.name});
     } else if (!core::is_writable(node.disk->state)) {
       check.warn(core::message("member_disk_down",
                                "The audio disk of {} is down ({}). Run “kadenza doctor” on its host.",
-                               node.name, core::name_of(node.disk->state)));
+                               node.name, core::name_of(node.disk->state)),
+                 {ProblemKind::kDiskFailed, key, node.name});
     }
   }
 }
@@ -91,20 +116,26 @@ void check_disks(const NodeFacts& facts, Check check) {
   if (facts.read_only_data) {
     check.error(core::message("data_disk_read_only",
                               "The data folder {} is read-only. Check its disk, and mount it read-write.",
-                              facts.read_only_data->string()));
+                              facts.read_only_data->string()),
+                {ProblemKind::kDiskFailed, "data", facts.read_only_data->string()});
   }
   for (const DiskFacts& disk : facts.disks) {
     const bool critical = disk.available < std::min(kDiskFullBytes, disk.size / 20);
-    if (!critical && disk.available >= std::min(kDiskLowBytes, disk.size / 10)) continue;
+    if (!critical && disk.available >= std::min(std::max(kDiskLowBytes, disk.size / 50), disk.size / 10))
+      continue;
     auto detail =
         core::message("disk_space_low", "The disk of {} has only {} MB free. Free some space, or add a node.",
                       disk.folder.string(), disk.available / 1'000'000);
-    critical ? check.error(std::move(detail)) : check.warn(std::move(detail));
+    Topic topic{ProblemKind::kDiskLow, disk.folder == facts.audio_folder ? "audio" : "data",
+                disk.folder.string()};
+    critical ? check.error(std::move(detail), std::move(topic))
+             : check.warn(std::move(detail), std::move(topic));
   }
   if (facts.capacity && facts.stored_bytes > *facts.capacity - *facts.capacity / 10) {
     check.warn(
         core::message("node_capacity_low",
-                      "This node has used more than 90 % of its capacity. Raise --capacity, or add a node."));
+                      "This node has used more than 90 % of its capacity. Raise --capacity, or add a node."),
+        {ProblemKind::kDiskLow, "capacity", facts.node});
   }
   check.otherwise_ok(core::message("disk_space_ok", "There is enough free disk space."));
 }
@@ -125,7 +156,7 @@ void check_host(const NodeFacts& facts, std::vector<Finding>& all) {
 void add_warnings(const NodeFacts& facts, std::string_view code, Check& check) {
   if (!facts.cluster) return;
   for (const auto& warning : facts.cluster->warnings) {
-    if (warning.code == code) check.warn(warning.detail);
+    if (warning.code == code) check.warn(warning.detail, {.key = warning.node.text()});
   }
 }
 
@@ -143,14 +174,16 @@ void check_certificates(const NodeFacts& facts, Check check) {
   if (facts.https_end) {
     const auto left = days_until(*facts.https_end);
     if (left.count() < 0) {
-      check.error(core::message(
-          "https_certificate_expired",
-          "The HTTPS certificate has expired. Renew the --tls-cert file or, with --https, start an issuer."));
+      check.error(core::message("https_certificate_expired",
+                                "The HTTPS certificate has expired. Renew the --tls-cert file or, with "
+                                "--https, start an issuer."),
+                  {ProblemKind::kCertificate, "https"});
     } else if (left < kHttpsOverdue) {
       check.warn(core::message("https_certificate_expiring",
                                "The HTTPS certificate expires in {} days. Renew the --tls-cert file or, with "
                                "--https, start an issuer.",
-                               left.count()));
+                               left.count()),
+                 {ProblemKind::kCertificate, "https"});
     } else {
       check.ok(core::message("https_certificate_valid", "The HTTPS certificate is valid for {} more days.",
                              left.count()));
@@ -163,7 +196,8 @@ void check_certificates(const NodeFacts& facts, Check check) {
         core::message("node_certificate_expiring",
                       "This node's certificate was not renewed, and nodes of older releases refuse it in {} "
                       "days. Start a node that stores songs.",
-                      std::max(left, {}).count()));
+                      std::max(left, {}).count()),
+        {ProblemKind::kCertificate, "node"});
   } else {
     check.ok(core::message("node_certificate_valid", "This node's certificate is valid for {} more days.",
                            left.count()));
@@ -203,7 +237,8 @@ void check_versions(const NodeFacts& facts, Check check) {
     if (theirs == versions.end() || theirs->second == own) continue;
     check.warn(core::message("node_version_mismatch",
                              "{} runs version {} and this node runs {}. Upgrade the older one.", member.name,
-                             theirs->second, own));
+                             theirs->second, own),
+               {.key = member.id.text()});
   }
   check.otherwise_ok(core::message("node_versions_match", "All online nodes run version {}.", own));
 }
@@ -221,16 +256,24 @@ bool has_outdated_node(const core::LibraryHealth& health) {
 }
 
 void check_missing_songs(const NodeFacts& facts, Check& check) {
+  // What is lost counts as unavailable while a node or disk is down.
+  if (!facts.health || facts.health->unavailable.count > 0) check.unknown(ProblemKind::kFilesLost, "songs");
+  if (!facts.health || facts.health->unavailable_files.count > 0)
+    check.unknown(ProblemKind::kFilesLost, "files");
   if (!facts.health) {
-    return check.error(core::message("health_check_failed", "The copies of the songs cannot be counted: {}.",
-                                     facts.health.error().detail));
+    check.error(core::message("health_check_failed", "The copies of the songs cannot be counted: {}.",
+                              facts.health.error().detail));
+    return;
   }
   if (facts.health->lost.count > 0) {
-    check.error(core::message("songs_lost",
-                              "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
-                              "If you still have their disk, mount it and restart its node. Otherwise upload "
-                              "them again, or remove them with “kadenza song remove”.",
-                              facts.health->lost.count));
+    check
+        .error(core::message("songs_lost",
+                             "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
+                             "If you still have their disk, mount it and restart its node. Otherwise upload "
+                             "them again, or remove them with “kadenza song remove”.",
+                             facts.health->lost.count),
+               {ProblemKind::kFilesLost, "songs"})
+        .command = "health";
   }
   if (facts.health->unavailable.count > 0 && !has_outdated_node(*facts.health)) {
     check.error(core::message("songs_unavailable",
@@ -242,13 +285,18 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
 
 void check_held_files(const core::LibraryHealth& health, Check& check) {
   if (health.lost_files.count > 0) {
-    check.error(core::message(
-        "held_files_lost",
-        "Alternates and files of library folders of which no node has a copy: {}. “kadenza health” lists "
-        "them. If you still have their disk, mount it and restart its node. Otherwise run “kadenza folder "
-        "restore --other-rips”, “kadenza folder add --id” and “kadenza folder prune”, or for an alternate "
-        "“kadenza song alternate ID HASH --remove”.",
-        health.lost_files.count));
+    check
+        .error(core::message("held_files_lost",
+                             "Alternates and files of library folders of which no node has a copy: {}. "
+                             "“kadenza health” lists "
+                             "them. If you still have their disk, mount it and restart its node. Otherwise "
+                             "run “kadenza folder "
+                             "restore --other-rips”, “kadenza folder add --id” and “kadenza folder prune”, "
+                             "or for an alternate "
+                             "“kadenza song alternate ID HASH --remove”.",
+                             health.lost_files.count),
+               {ProblemKind::kFilesLost, "files"})
+        .command = "health";
   }
   if (health.unavailable_files.count > 0) {
     check.warn(core::message("held_files_unavailable",
@@ -299,10 +347,13 @@ void check_replication(const NodeFacts& facts, Check check) {
                              network.repair.under_replicated));
   }
   if (network.repair.rotten > network.repair.healed) {
-    check.error(core::message("corrupt_songs_unrepaired",
-                              "Corrupt songs on this node that are not repaired yet: {}. Check its disk. If "
-                              "no other node has them, upload them again.",
-                              network.repair.rotten - network.repair.healed));
+    Finding& corrupt = check.error(
+        core::message("corrupt_songs_unrepaired",
+                      "Corrupt songs on this node that are not repaired yet: {}. Check its disk. If "
+                      "no other node has them, upload them again.",
+                      network.repair.rotten - network.repair.healed),
+        {ProblemKind::kFilesDamaged, "stored", facts.audio_folder.string()});
+    corrupt.delay = std::chrono::hours(1);  // repair mostly needs seconds
   }
   check.otherwise_ok(enough_copies(counted, possible, replicas));
 }
@@ -312,32 +363,58 @@ std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id
   return member == network.members.end() ? id.text() : member->name;
 }
 
-void check_paths(const ClusterFacts& cluster, Check check) {
+/// What the library lacks while storing nodes are offline.
+std::optional<core::Message> copies_at_risk(const NodeFacts& facts) {
+  if (!facts.health) return std::nullopt;
+  const auto single = facts.health->with_fewer_copies(2), none = facts.health->unavailable.count;
+  if (single + none == 0) return std::nullopt;
+  return core::message("risk_copies_left",
+                       "Songs that now have one copy: {}. Songs that cannot be played: {}.", single, none);
+}
+
+void check_paths(const NodeFacts& facts, Check check) {
+  const ClusterFacts& cluster = *facts.cluster;
   const auto responds = [&](const core::NetworkMember& member) {
     return !member.self && cluster.versions.contains(member.id);
   };
-  if (cluster.network.members.size() > 1 && std::ranges::none_of(cluster.network.members, responds)) {
-    check.warn(core::message("no_member_responds",
-                             "No other member responds. If one is running, do not remove it: check this "
-                             "node's connection. If the member that invited this node has been removed, the "
-                             "others may refuse it: stop it, delete “membership” in its data folder, and "
-                             "start it with a new token (--join)."));
+  const auto should_respond = [&](const core::NetworkMember& member) {
+    return !member.self && !cluster.without_replicas.contains(member.id);
+  };
+  if (std::ranges::any_of(cluster.network.members, should_respond) &&
+      std::ranges::none_of(cluster.network.members, responds)) {
+    check.warn(
+        core::message("no_member_responds",
+                      "No other member responds, so check this node's own connection first. If the member "
+                      "that invited this node has been removed, the others may refuse it: stop it, delete "
+                      "“membership” in its data folder, and start it with a new token (--join)."));
   }
   for (const auto& member : cluster.network.members) {
     if (member.self) continue;
+    const bool stores = should_respond(member) && !cluster.pending.contains(member.id);
+    const Topic offline{stores ? ProblemKind::kNodeOffline : ProblemKind::kOther, member.id.text(),
+                        member.name};
     if (const auto stalled = cluster.stalled.find(member.id); stalled != cluster.stalled.end()) {
-      check.warn(
-          core::message("member_connection_stalled",
-                        "{} accepts connections but does not answer ({}). Run “kadenza doctor” there. If "
-                        "it runs normally, the path may drop large packets: lower the MTU on one of the "
-                        "two machines, for example to 1000.",
-                        member.name, stalled->second));
-    } else if (!cluster.versions.contains(member.id)) {
-      check.warn(core::message("member_not_responding",
-                               "{} does not respond. Start it and check its connection. If it is dead, "
-                               "replace it with “kadenza cluster invite --replace NODE”, or remove it with "
-                               "“kadenza cluster remove” if no machine takes its place.",
-                               member.name));
+      check
+          .warn(
+              core::message("member_connection_stalled",
+                            "{} accepts connections but does not answer ({}). Run “kadenza doctor” there. If "
+                            "it runs normally, the path may drop large packets: lower the MTU on one of the "
+                            "two machines, for example to 1000.",
+                            member.name, stalled->second),
+              offline)
+          .risk = copies_at_risk(facts);
+    } else if (!responds(member) && !should_respond(member)) {
+      check.ok(core::message("member_asleep", "{} is asleep or off. It stores no replicas.", member.name));
+    } else if (!responds(member)) {
+      check
+          .warn(core::message(
+                    "member_not_responding",
+                    "{} does not respond. Start it and check its connection. Only if it will never "
+                    "come back, replace it with “kadenza cluster invite --replace NODE”, or remove it "
+                    "with “kadenza cluster remove”.",
+                    member.name),
+                offline)
+          .risk = copies_at_risk(facts);
     } else if (member.path.relay) {
       check.ok(core::message("member_connection_relayed", "{} is reached through the relay {}.", member.name,
                              name_of(cluster.network, *member.path.relay)));
@@ -382,16 +459,16 @@ std::vector<Finding> diagnose(const NodeFacts& facts) {
   std::vector<Finding> all;
   if (facts.cluster && !facts.cluster->warnings.empty() &&
       facts.cluster->warnings.front().code == "removed") {
-    Check(all, "membership").error(facts.cluster->warnings.front().detail);
+    Check(all, "membership").error(facts.cluster->warnings.front().detail, {ProblemKind::kNodeRemoved});
   } else if (facts.cluster) {
     check_reachability(facts.cluster->network, {all, "reachability"});
-    check_paths(*facts.cluster, {all, "path"});
+    check_paths(facts, {all, "path"});
     check_membership(facts, {all, "membership"});
     check_versions(facts, {all, "version"});
     check_issuers(*facts.cluster, {all, "issuer"});
   }
   check_replication(facts, {all, "replication"});
-  all.insert(all.end(), facts.folders.begin(), facts.folders.end());
+  all.insert(all.end(), facts.folders.findings.begin(), facts.folders.findings.end());
   check_certificates(facts, {all, "certificate"});
   all.insert(all.end(), facts.domain.begin(), facts.domain.end());
   check_clock(facts, {all, "clock"});

@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/clock.hpp"
@@ -17,6 +17,7 @@
 #include "core/message.hpp"
 #include "core/network.hpp"
 #include "distributed/cluster/warnings.hpp"
+#include "operations/problems/finding.hpp"
 
 /// The checks of `kadenza doctor`. Doctor gathers the facts, and diagnose() turns them into findings without
 /// any I/O.
@@ -33,23 +34,24 @@ struct ClusterFacts {
   std::map<core::NodeId, std::string> versions;  ///< of the members that answered just now, this one included
   std::map<core::NodeId, core::Message> stalled;  ///< as MemberProbe::stalled
   std::vector<core::NodeId> issuers;
+  std::set<core::NodeId> without_replicas;        ///< members with --no-replicas, which may sleep
+  std::set<core::NodeId> pending;                 ///< members that have not finished joining
+  std::map<core::NodeId, std::string> operators;  ///< their login names
   std::size_t storing_members = 0;
   std::vector<distributed::cluster::Warning> warnings;
   std::vector<core::Message> refusals;  ///< of other nodes' data, as in peers::RefusalLog
   std::optional<core::WallTime> certificate_end;
 };
 
-struct Finding {
-  enum class Severity : std::uint8_t { kError, kWarning, kOk };
-
-  std::string_view check;  ///< stable; points to a literal
-  Severity severity = Severity::kOk;
-  core::Message detail;  ///< what was found and, unless all is well, what to do
+struct FolderFacts {
+  std::vector<Finding> findings;
+  bool copying = false;  ///< a backup or restore is in progress
 };
 
 /// What the checks look at.
 struct NodeFacts {
   core::WallTime now;
+  std::string node;  ///< its name
   std::vector<DiskFacts> disks;
   std::filesystem::path audio_folder;
   core::DiskState audio_disk = core::DiskState::kWorking;
@@ -62,7 +64,7 @@ struct NodeFacts {
   std::optional<core::WallTime> https_end;  ///< none: no HTTPS
   std::optional<ClusterFacts> cluster;      ///< none: --standalone
   std::vector<Finding> domain;
-  std::vector<Finding> folders = {};
+  FolderFacts folders = {};
 };
 
 /// At least one finding for each check that applies, the worst first. Pure.

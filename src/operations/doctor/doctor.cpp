@@ -2,7 +2,7 @@
 #include "operations/doctor/doctor.hpp"
 
 #include <algorithm>
-#include <array>
+#include <bit>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
@@ -14,20 +14,24 @@
 #include <system_error>
 
 #include <boost/asio/experimental/awaitable_operators.hpp>
-#include <boost/asio/strand.hpp>
+#include <fmt/format.h>
 #include <unistd.h>
 
-#include "core/await_on.hpp"
 #include "core/blocking.hpp"
-#include "core/message_json.hpp"
+#include "distributed/cluster/operators.hpp"
 #include "distributed/enrolment/standing.hpp"
+#include "distributed/member.hpp"
 #include "operations/health/member_probe.hpp"
 #include "operations/storage/data_folder.hpp"
+#include "services/accounts/account_book.hpp"
+#include "services/library/scrub/local_scrub.hpp"
 #include "services/library/song_store.hpp"
 #include "services/media/media_service.hpp"
 
 namespace kadenza::operations {
 namespace {
+
+constexpr std::uint64_t kSpaceSignBytes = 50'000'000;
 
 std::optional<core::WallTime> expiry_of(const std::filesystem::path& chain) {
   std::ifstream file(chain);
@@ -38,20 +42,37 @@ std::optional<core::WallTime> expiry_of(const std::filesystem::path& chain) {
 
 }  // namespace
 
-core::Task<boost::json::value> Doctor::examine() {
-  auto on_strand = [this] { return gather(); };
-  const NodeFacts facts = co_await core::await_on(boost::asio::make_strand(parts_.io), std::move(on_strand));
-  constexpr std::array<std::string_view, 3> kSeverities{"error", "warning", "ok"};
-  boost::json::array findings;
+core::Task<std::string> Doctor::signs() {
+  const auto disk = parts_.health.disk();
+  NodeFacts facts;
+  facts.now = parts_.clock.wall_now();
+  facts.capacity = parts_.capacity;
+  facts.stored_bytes = parts_.library.songs().used_bytes();
+  facts.audio_disk = disk.state;
+  auto read = [this, &facts] { read_files(facts, false); };
+  co_await core::run_on(parts_.blocking, std::move(read));
+  std::string signs = co_await parts_.folders.signs();
   for (const Finding& finding : diagnose(facts)) {
-    boost::json::object shown;
-    shown["check"] = finding.check;
-    shown["severity"] = kSeverities.at(static_cast<std::size_t>(finding.severity));
-    findings.push_back(core::with_message(std::move(shown), finding.detail));
+    if (finding.is_problem())
+      signs += fmt::format("{} {}\n", finding.detail.id(), static_cast<int>(finding.severity));
   }
-  boost::json::object answer;
-  answer["findings"] = std::move(findings);
-  co_return answer;
+  // It changes each time that the free space halves.
+  if (facts.audio_folder != parts_.data)
+    signs += fmt::format("{}\n", std::bit_width(disk.free_bytes / kSpaceSignBytes));
+  if (parts_.cluster != nullptr) co_return signs + cluster_signs();
+  // A standalone node counts no corrupt files, so it checks when the scrub has advanced.
+  const auto scrub = parts_.library.scrub().status();
+  co_return signs + fmt::format("{} {:.2f}", scrub.passes, scrub.progress);
+}
+
+std::string Doctor::cluster_signs() const {
+  const auto repair = parts_.member->repair_state();
+  auto signs = fmt::format("{} {}\n", repair.rotten, repair.healed);
+  const auto view = parts_.cluster->document().view();
+  for (const auto& member : view->members) {
+    if (member.stores()) signs += parts_.member->directory().is_online(member.id) ? '+' : '-';
+  }
+  return signs;
 }
 
 core::Task<NodeFacts> Doctor::gather() {
@@ -65,9 +86,10 @@ core::Task<NodeFacts> Doctor::gather() {
   }
   if (parts_.domain != nullptr) facts.domain = co_await parts_.domain->findings();
   facts.now = parts_.clock.wall_now();
+  facts.node = parts_.node;
   facts.capacity = parts_.capacity;
   facts.stored_bytes = parts_.library.songs().used_bytes();
-  auto read = [this, &facts] { read_files(facts); };
+  auto read = [this, &facts] { read_files(facts, true); };
   co_await core::run_on(parts_.blocking, std::move(read));
 
   // A new process, because the running one may have been started before the host changed.
@@ -82,16 +104,16 @@ core::Task<NodeFacts> Doctor::gather() {
 core::Task<void> Doctor::gather_health(NodeFacts& facts) {
   facts.health = co_await parts_.health.check();
   facts.audio_disk = parts_.health.disk().state;
-  facts.folders = co_await parts_.folders.findings();
+  facts.folders = co_await parts_.folders.check();
 }
 
-void Doctor::read_files(NodeFacts& facts) const {
+void Doctor::read_files(NodeFacts& facts, bool with_audio_space) const {
   std::error_code error;
   const auto audio = parts_.data / "blobs";
   std::vector folders{parts_.data};
   facts.audio_folder = is_symlink(audio, error) ? read_symlink(audio, error) : parts_.data;
   if (facts.audio_folder != parts_.data) {
-    if (core::is_writable(facts.audio_disk)) folders.push_back(facts.audio_folder);
+    if (with_audio_space && core::is_writable(facts.audio_disk)) folders.push_back(facts.audio_folder);
     if (::access(parts_.data.c_str(), W_OK) != 0 && errno == EROFS) facts.read_only_data = parts_.data;
   }
   for (const auto& folder : folders) {
@@ -120,6 +142,12 @@ core::Task<ClusterFacts> Doctor::gather_cluster() {
   for (const auto& member : view->members) {
     if (!member.authority.empty()) facts.issuers.push_back(member.id);
     if (member.stores()) ++facts.storing_members;
+    if (member.record.no_replicas) facts.without_replicas.insert(member.id);
+    if (member.pending()) facts.pending.insert(member.id);
+    const std::string* account = distributed::cluster::operator_of(view->state, member.id);
+    const auto user = parts_.accounts.principal_of(
+        account != nullptr ? *account : std::string(services::accounts::kFirstUser));
+    if (user) facts.operators[member.id] = user->login();
   }
   facts.warnings = member_warnings(*view, document.self(), parts_.cluster->exchange().monitor());
   facts.refusals = parts_.cluster->exchange().refusals();

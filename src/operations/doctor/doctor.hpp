@@ -4,11 +4,12 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include <boost/asio/any_io_executor.hpp>
-#include <boost/json/value.hpp>
 
+#include "core/accounts.hpp"
 #include "core/clock.hpp"
 #include "core/network.hpp"
 #include "core/task.hpp"
@@ -19,6 +20,10 @@
 #include "operations/health/health_monitor.hpp"
 #include "operations/https/https.hpp"
 #include "services/library/local_library.hpp"
+
+namespace kadenza::distributed {
+class Member;
+}
 
 namespace kadenza::operations {
 
@@ -34,9 +39,12 @@ class Doctor {
     HealthMonitor& health;
     LibraryFolders& folders;
     const Https& https;
-    ClusterAccess* cluster;  ///< null: --standalone
-    Domain* domain;          ///< likewise
-    core::Network* network;  ///< likewise
+    ClusterAccess* cluster;       ///< null: --standalone
+    Domain* domain;               ///< likewise
+    core::Network* network;       ///< likewise
+    distributed::Member* member;  ///< likewise
+    const core::Accounts& accounts;
+    std::string node;  ///< its name
     const core::Clock& clock;
     boost::asio::any_io_executor io;
     boost::asio::any_io_executor blocking;
@@ -44,14 +52,17 @@ class Doctor {
 
   explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
 
-  /// `{"findings": [{"check", "severity", "detail"}]}`. Never fails: what cannot be examined is a finding.
-  core::Task<boost::json::value> examine();
+  /// Never fails: what cannot be examined is among the facts. Call it on a strand.
+  core::Task<NodeFacts> gather();
+  /// A text that changes when the facts may have changed for the worse or the better. It calls no node and
+  /// reads no audio disk.
+  core::Task<std::string> signs();
 
  private:
-  core::Task<NodeFacts> gather();
   core::Task<void> gather_health(NodeFacts& facts);
   core::Task<ClusterFacts> gather_cluster();
-  void read_files(NodeFacts& facts) const;
+  void read_files(NodeFacts& facts, bool with_audio_space) const;
+  std::string cluster_signs() const;
 
   Parts parts_;
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "operations/domain/diagnosis.hpp"
 
+#include <chrono>
 #include <string>
 #include <utility>
 
@@ -10,12 +11,20 @@
 namespace kadenza::operations {
 namespace {
 
+constexpr auto kRenewalOverdue = std::chrono::days(2);
+
 Finding domain_finding(Finding::Severity severity, core::Message detail) {
   return {"domain", severity, std::move(detail)};
 }
 
 Finding domain_warning(core::Message detail) {
   return domain_finding(Finding::Severity::kWarning, std::move(detail));
+}
+
+/// A failed order is retried within hours, and renewal begins weeks before the end.
+void mark_as_certificate_problem(Finding& finding, const char* key) {
+  finding.topic = {ProblemKind::kCertificate, key};
+  finding.delay = std::chrono::days(1);
 }
 
 void check_domain_certificate(const DomainFacts& facts, std::vector<Finding>& all) {
@@ -29,6 +38,7 @@ void check_domain_certificate(const DomainFacts& facts, std::vector<Finding>& al
                                      "There is no valid certificate for {}. A node orders one as soon "
                                      "as the rate limits allow. To try now, set the domain again.",
                                      name)));
+    mark_as_certificate_problem(all.back(), "domain");
   } else {
     all.push_back(
         domain_finding(Finding::Severity::kOk,
@@ -42,6 +52,14 @@ void check_domain_certificate(const DomainFacts& facts, std::vector<Finding>& al
                       "The renewal at {} failed and will be retried; the old certificate stays in use. {}",
                       domain::time_text(domain::from_ms(failure->at_ms())),
                       core::unpack_message(failure->error()).value_or(core::Message()))));
+    mark_as_certificate_problem(all.back(), "domain_renewal");
+  } else if (facts.now >= domain::renewal_turn(state, 0) + kRenewalOverdue && end > facts.now) {
+    all.push_back(
+        domain_warning(core::message("domain_renewal_overdue",
+                                     "The certificate for {} expires at {}, and no node has renewed it. "
+                                     "To try now, set the domain again.",
+                                     name, domain::time_text(end))));
+    mark_as_certificate_problem(all.back(), "domain_renewal");
   }
   if (facts.lego_problem) all.push_back(domain_warning(*facts.lego_problem));
 }

@@ -3,10 +3,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <cstdlib>
 #include <fstream>
 #include <iterator>
 #include <sstream>
@@ -21,9 +19,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "core/await_tuple.hpp"
@@ -34,6 +30,7 @@
 #include "distributed/domain/config.hpp"
 #include "distributed/domain/lego_output.hpp"
 #include "distributed/identity/certificate.hpp"
+#include "operations/child_process.hpp"
 
 namespace kadenza::operations {
 namespace {
@@ -42,55 +39,6 @@ constexpr std::chrono::minutes kLegoTimeout{18};
 constexpr std::size_t kLegoOutputBytesMax = 64 * 1024;
 constexpr unsigned kSuspendWithinSecondsMin = 3;
 constexpr const char* kKeyCompromise = "1";  ///< RFC 5280, section 5.3.1
-
-std::vector<char*> c_strings(std::vector<std::string>& words) {
-  std::vector<char*> pointers;
-  pointers.reserve(words.size() + 1);
-  for (std::string& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  return pointers;
-}
-
-/// Kills and reaps the process unless wait() has.
-class ChildProcess {
- public:
-  /// Standard output and error go to `output`.
-  ChildProcess(std::vector<std::string> arguments, std::vector<std::string> environment, int output) {
-    const auto argv = c_strings(arguments);
-    const auto envp = c_strings(environment);
-    pid_ = ::fork();
-    if (pid_ != 0) return;
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::umask(077);
-    ::dup2(output, STDOUT_FILENO);
-    ::dup2(output, STDERR_FILENO);
-    ::closefrom(STDERR_FILENO + 1);
-    ::execve(argv.front(), argv.data(), envp.data());
-    ::_exit(127);
-  }
-  ChildProcess(const ChildProcess&) = delete;
-  ChildProcess& operator=(const ChildProcess&) = delete;
-  ~ChildProcess() {
-    signal(SIGKILL);
-    (void)wait();
-  }
-
-  void signal(int number) const {
-    if (pid_ > 0) ::kill(pid_, number);
-  }
-
-  /// Whether it exited with 0.
-  bool wait() {
-    const pid_t pid = std::exchange(pid_, -1);
-    int status = -1;
-    while (pid > 0 && ::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    return status == 0;
-  }
-
- private:
-  pid_t pid_ = -1;
-};
 
 std::string content_of(const std::filesystem::path& file) {
   std::ifstream stream(file, std::ios::binary);
@@ -107,12 +55,7 @@ struct Lego::Run {
 };
 
 core::Result<std::filesystem::path> Lego::find() {
-  const char* path = std::getenv("PATH");
-  std::istringstream folders(path != nullptr ? path : "/usr/local/bin:/usr/bin");
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    std::filesystem::path program = std::filesystem::path(folder) / "lego";
-    if (program.is_absolute() && ::access(program.c_str(), X_OK) == 0) return program;
-  }
+  if (auto program = find_program("lego")) return std::move(*program);
   return core::fail(core::Errc::kUnavailable,
                     core::message("domain_lego_missing",
                                   "The ACME client lego is not installed on this node, so it cannot order "
@@ -146,7 +89,7 @@ core::Task<domain::Outcome<std::string>> Lego::run(Run command, OnChallenge on_c
   const auto executor = co_await asio::this_coro::executor;
   asio::posix::stream_descriptor pipe(executor, ends[0]);
   core::UniqueFd write_end(ends[1]);
-  ChildProcess child(std::move(command.arguments), std::move(command.environment), write_end.get());
+  ChildProcess child(std::move(command.arguments), std::move(command.environment), {write_end.get()});
   write_end.reset();
 
   asio::steady_timer timeout(executor, kLegoTimeout);

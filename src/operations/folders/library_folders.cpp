@@ -21,8 +21,9 @@
 #include "core/json_input.hpp"
 #include "core/message_json.hpp"
 #include "core/song_editor.hpp"
+#include "operations/folders/folder_changes.hpp"
+#include "operations/folders/path_json.hpp"
 #include "operations/folders/restore_commands.hpp"
-#include "operations/folders/uplink_verdict.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/restore/restores.hpp"
 #include "views/trash.hpp"
@@ -34,25 +35,14 @@ namespace folders = services::folders;
 
 constexpr std::size_t kListedFilesPerPage = 5000;
 constexpr auto kProgressWait = std::chrono::milliseconds(500), kProgressPoll = std::chrono::milliseconds(10);
-/// A count wakes the disks of all nodes, so metrics start one rarely, and for at most one part in
-/// kGaugesShare of the time.
-constexpr core::Duration kGaugesPeriodMin = std::chrono::minutes(1), kGaugesPeriodMax = std::chrono::hours(1);
-constexpr int kGaugesShare = 100;
 
 std::string folder_param(const boost::json::object& params) {
   return core::json_text(params, "folder");
 }
 
-std::string path_in_base32(const std::string& path) {
-  return core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()));
-}
-
 core::Result<std::string> path_param(const boost::json::object& params, std::string_view name) {
-  const auto text = core::json_text(params, name);
-  std::vector<std::uint8_t> raw(text.size() * 5 / 8);
-  if (!core::base32_decode(text, raw))
-    return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
-  return std::string(raw.begin(), raw.end());
+  if (auto path = path_from_base32(core::json_text(params, name))) return std::move(*path);
+  return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
 }
 
 boost::json::array messages_json(const std::vector<core::Message>& messages) {
@@ -125,21 +115,19 @@ void add_coverage(boost::json::object& folder, const folders::FolderCoverage& co
   folder["corrupt"] = named_files_json(coverage.corrupt);
 }
 
-void add_folder_findings(const std::string& path, const folders::Verdict& verdict,
-                         std::vector<Finding>& all) {
-  for (const auto& cause : verdict.causes) {
-    all.push_back({"folder",
-                   cause.kind == "damaged" ? Finding::Severity::kError : Finding::Severity::kWarning,
-                   core::message("folder_finding", "Library folder {}: {}", path, cause.detail)});
+boost::json::object restore_test_json(const std::string& id,
+                                      const core::Result<folders::RestoreTestResult>& tested) {
+  if (!tested) return {{"result", "not_tested"}, {"reason", core::with_message({}, tested.error().detail)}};
+  boost::json::object json{{"result", tested->pending > 0 ? "incomplete" : "passed"},
+                           {"listed", tested->listed},
+                           {"restored", tested->restored},
+                           {"restored_bytes", tested->restored_bytes},
+                           {"pending", tested->pending}};
+  if (tested->failure) {
+    json["result"] = "failed";
+    json["reason"] = core::with_message({}, failed_restore_test(id, *tested->failure));
   }
-  for (const auto& notice : verdict.notices)
-    all.push_back({"folder", Finding::Severity::kOk,
-                   core::message("folder_finding", "Library folder {}: {}", path, notice.detail)});
-  if (!verdict.causes.empty()) return;
-  all.push_back({"folder", Finding::Severity::kOk,
-                 verdict.state == folders::Verdict::State::kBackedUp
-                     ? core::message("folder_backed_up", "{} is backed up.", path)
-                     : core::message("folder_backing_up", "The backup of {} is in progress.", path)});
+  return json;
 }
 
 boost::json::object backup_file_json(const folders::BackupFile& entry) {
@@ -169,7 +157,7 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
 }  // namespace
 
 void LibraryFolders::add_commands(distributed::control::ControlServer& control) {
-  const std::array<std::pair<const char*, Method>, 13> methods{{{"add", &LibraryFolders::add},
+  const std::array<std::pair<const char*, Method>, 14> methods{{{"add", &LibraryFolders::add},
                                                                 {"list", &LibraryFolders::list},
                                                                 {"progress", &LibraryFolders::progress},
                                                                 {"status", &LibraryFolders::status},
@@ -181,6 +169,7 @@ void LibraryFolders::add_commands(distributed::control::ControlServer& control) 
                                                                 {"erase", &LibraryFolders::erase},
                                                                 {"find", &LibraryFolders::find},
                                                                 {"backup", &LibraryFolders::backup},
+                                                                {"verify", &LibraryFolders::verify},
                                                                 {"read", &LibraryFolders::read}}};
   for (const auto& entry : methods) {
     control.add(std::string("folder.") + entry.first,
@@ -204,13 +193,14 @@ LibraryFolders::Answer LibraryFolders::call(Method method, boost::json::object p
 core::Task<void> LibraryFolders::start() {
   auto run = [this]() -> core::Task<void> {
     service_->start();
+    monitor_.start();
     co_return;
   };
   co_await core::await_on(service_->context().strand, std::move(run));
 }
 
 core::Task<void> LibraryFolders::stop() {
-  co_await background_.stop();
+  co_await monitor_.stop();
   auto run = [this] { return service_->stop(); };
   co_await core::await_on(service_->context().strand, std::move(run));
 }
@@ -259,62 +249,84 @@ core::Task<bool> LibraryFolders::is_scanning() {
   co_return co_await core::await_on(service_->context().strand, std::move(ask));
 }
 
-core::Task<LibraryFolders::Examined> LibraryFolders::examine(std::shared_ptr<folders::Folder> folder) {
-  const core::Clock& clock = service_->context().clock;
-  const auto began = clock.now();
-  const auto progress = folder->progress();  // first, since a scan that ends meanwhile may not be counted
-  Examined examined;
-  examined.coverage = co_await folder->coverage(false);
-  examined.verdict = uplink_ != nullptr ? judge_with_uplink(progress, examined.coverage, uplink_->state())
-                                        : folders::judge(progress, examined.coverage);
-  judge_restore(*service_, progress.settings.id, examined.verdict);
-
-  Monitored& monitored = monitored_[progress.settings.id];
-  monitored.last_scan = progress.last_scan;
-  monitored.latest = monitored.earliest =
-      began + std::max(kGaugesPeriodMin, kGaugesShare * (clock.now() - began));
-  if (examined.verdict.state == folders::Verdict::State::kBackedUp) monitored.latest += kGaugesPeriodMax;
-  monitored.gauges.stuck = examined.verdict.state == folders::Verdict::State::kStuck;
-  if (const auto& coverage = examined.coverage) {
-    monitored.gauges.pending_bytes = coverage->bytes_left;
-    monitored.gauges.suspect_files = coverage->suspect.count;
-    monitored.gauges.unreadable = coverage->gaps.count + progress.unreadable;
-  }
-  co_return examined;
-}
-
 core::Task<std::vector<views::FolderGauges>> LibraryFolders::gauges() {
-  auto collect = [this]() -> core::Task<std::vector<views::FolderGauges>> {
-    const auto now = service_->context().clock.now();
-    const auto selected = service_->select("");
-    std::vector<views::FolderGauges> all;
-    for (const auto& folder : *selected) {
-      const auto progress = folder->progress();
-      Monitored& monitored = monitored_[progress.settings.id];
-      monitored.gauges.id = progress.settings.id;
-      monitored.gauges.offline = progress.state == folders::FolderProgress::State::kOffline;
-      all.push_back(monitored.gauges);
-      if (now < (progress.last_scan != monitored.last_scan ? monitored.earliest : monitored.latest)) continue;
-      monitored.earliest = monitored.latest = now + kGaugesPeriodMax;  // until this count ends
-      auto count = [this, folder]() -> core::Task<void> { (void)co_await examine(folder); };
-      background_.spawn(std::move(count));
+  auto collect = [this]() -> core::Task<std::vector<views::FolderGauges>> { co_return monitor_.gauges(); };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
+core::Task<FolderFacts> LibraryFolders::check() {
+  return core::await_on(service_->context().strand, [this] { return monitor_.check(); });
+}
+
+core::Task<std::string> LibraryFolders::signs() {
+  auto collect = [this]() -> core::Task<std::string> { co_return monitor_.signs(); };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
+core::Task<boost::json::array> LibraryFolders::cards() {
+  auto collect = [this]() -> core::Task<boost::json::array> {
+    auto others = co_await service_->others(true);
+    auto summaries = co_await monitor_.summaries();
+    boost::json::array all;
+    const auto add = [&](const services::file_lists::ListedFolder& folder, bool is_local) {
+      auto card = listed_json(folder);
+      card["local"] = is_local;
+      for (const auto& field : summaries[folder.id]) card[field.key()] = field.value();
+      all.emplace_back(std::move(card));
+    };
+    const auto own = service_->select("");
+    for (const auto& folder : *own) {
+      const auto& settings = folder->state().settings;
+      add({settings.id, service_->context().node, settings.path, settings.owner}, true);
     }
+    for (const auto& folder : others.value_or(std::vector<services::file_lists::ListedFolder>()))
+      add(folder, false);
     co_return all;
   };
   co_return co_await core::await_on(service_->context().strand, std::move(collect));
 }
 
-core::Task<std::vector<Finding>> LibraryFolders::findings() {
-  auto collect = [this]() -> core::Task<std::vector<Finding>> {
-    const auto selected = service_->select("");
-    auto all = inherited_findings(*service_);
-    for (const auto& folder : *selected) {
-      const auto examined = co_await examine(folder);
-      add_folder_findings(folder->state().settings.path, examined.verdict, all);
-    }
-    co_return all;
+core::Result<std::shared_ptr<folders::Folder>> LibraryFolders::own_folder(const std::string& id) const {
+  const auto selected = service_->select(id);
+  if (selected && !id.empty() && selected->front()->state().settings.id == id) return selected->front();
+  return core::fail(
+      core::Errc::kNotFound,
+      core::message("folder_of_another_node",
+                    "This node reads no folder with this id. Open the page on the folder's node."));
+}
+
+bool LibraryFolders::is_owner(const core::Principal& user, const folders::Folder& folder) const {
+  const auto owner = folders::folder_owner(service_->context(), folder.progress().settings.owner);
+  return owner && owner->key() == user.key();
+}
+
+core::Task<core::Result<std::string>> LibraryFolders::changes(std::string id, core::Principal by) {
+  auto list = [&]() -> core::Task<core::Result<std::string>> {
+    KADENZA_CO_TRY(const auto folder, own_folder(id));
+    KADENZA_CO_TRY(const auto coverage, co_await folder->coverage(true));
+    auto json = folder_changes_json(folder->state().settings.path, coverage, host_);
+    json["can_accept"] = is_owner(by, *folder);
+    co_return boost::json::serialize(json);
   };
-  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+  co_return co_await core::await_on(service_->context().strand, std::move(list));
+}
+
+core::Task<core::Result<std::uint64_t>> LibraryFolders::accept_changed(std::string id,
+                                                                       std::vector<std::string> paths,
+                                                                       core::Principal by) {
+  auto accept = [&]() -> core::Task<core::Result<std::uint64_t>> {
+    KADENZA_CO_TRY(const auto folder, own_folder(id));
+    if (!is_owner(by, *folder)) {
+      co_return core::fail(core::Errc::kForbidden,
+                           core::message("folder_accept_forbidden",
+                                         "Only the folder's owner, {}, can accept changes here. On its host, "
+                                         "“kadenza folder accept PATH” does the same.",
+                                         login_of(folder->state().settings.owner)));
+    }
+    folders::PathSet named(paths.begin(), paths.end());
+    co_return co_await service_->accept_changed(id, std::move(named));
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(accept));
 }
 
 std::string LibraryFolders::login_of(const std::string& owner) const {
@@ -419,11 +431,12 @@ LibraryFolders::Answer LibraryFolders::status(boost::json::object params) {
   for (const auto& folder : selected) {
     auto json =
         folder_json(*folder);  // first, so that "idle" never comes with the counts of an unfinished scan
-    const auto examined = co_await examine(folder);
+    const auto examined = co_await monitor_.examine(folder);
     const auto& coverage = examined.coverage;
     folders::FolderCoverage unknown;
     unknown.backup_possible = true;
     add_coverage(json, coverage.value_or(unknown), examined.verdict);
+    json["restore_test"] = monitor_.restore_tests().record(examined.progress.settings.id).test_json();
     if (!coverage) json["warnings"].as_array().emplace_back(core::with_message({}, coverage.error().detail));
     all.emplace_back(std::move(json));
   }
@@ -475,6 +488,7 @@ LibraryFolders::Answer LibraryFolders::scan(boost::json::object params) {
 LibraryFolders::Answer LibraryFolders::remove(boost::json::object params) {
   const bool forget = core::json_flag(params, "forget");
   KADENZA_CO_TRY(const auto removed, co_await service_->remove(folder_param(params), forget));
+  monitor_.forget(removed.id);
   auto answer = listed_json(removed);
   answer["node_left"] = service_->restores().membership_of(removed) == folders::Reader::kRemoved;
   co_return answer;
@@ -597,6 +611,20 @@ LibraryFolders::Answer LibraryFolders::read(boost::json::object params) {
   const auto text = co_await core::run_on(service_->context().blocking, std::move(encode));
   answer["bytes"] = text;
   co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::verify(boost::json::object params) {
+  KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
+  boost::json::array all;
+  for (const auto& folder : selected) {
+    const auto tested = co_await monitor_.restore_tests().test(folder, false);
+    const auto& settings = folder->state().settings;
+    auto json = restore_test_json(settings.id, tested);
+    json["id"] = settings.id;
+    json["path"] = settings.path;
+    all.emplace_back(std::move(json));
+  }
+  co_return folders_answer(*service_, std::move(all));
 }
 
 LibraryFolders::Answer LibraryFolders::trash(boost::json::object params) {

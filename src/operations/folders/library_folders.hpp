@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,12 +11,10 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
-#include "core/background.hpp"
 #include "distributed/control/control_server.hpp"
-#include "distributed/transfer/uplink.hpp"
-#include "operations/doctor/checks.hpp"
+#include "operations/folders/backup_monitor.hpp"
+#include "operations/host_command.hpp"
 #include "services/folders/folder_service.hpp"
-#include "services/folders/verdict.hpp"
 #include "views/folder_source.hpp"
 
 namespace kadenza::operations {
@@ -26,12 +23,10 @@ namespace kadenza::operations {
 /// must live until stop() has completed and both servers have stopped calling it.
 class LibraryFolders final : public views::FolderSource {
  public:
-  /// `uplink` outlives it; a standalone node has none.
+  /// Blocking.
   explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service,
-                          const distributed::transfer::Uplink* uplink = nullptr)
-      : service_(std::move(service)),
-        uplink_(uplink),
-        background_(service_->context().strand, core::Background::OnException::kLog) {}
+                          BackupMonitor::Options options = {}, HostCommand host = {})
+      : service_(std::move(service)), host_(std::move(host)), monitor_(*service_, options) {}
 
   /// Registers the folder commands. Call it before the control server starts.
   void add_commands(distributed::control::ControlServer& control);
@@ -43,8 +38,14 @@ class LibraryFolders final : public views::FolderSource {
   core::Task<bool> is_scanning() override;
   core::Task<SongFiles> song_files() override;
   core::Task<std::vector<views::FolderGauges>> gauges() override;
-  /// For `kadenza doctor`.
-  core::Task<std::vector<Finding>> findings();
+  core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) override;
+  core::Task<core::Result<std::uint64_t>> accept_changed(std::string id, std::vector<std::string> paths,
+                                                         core::Principal by) override;
+  /// These two are BackupMonitor's.
+  core::Task<FolderFacts> check();
+  core::Task<std::string> signs();
+  /// A FolderCard of docs/openapi.yaml for each folder of every node, without `online`.
+  core::Task<boost::json::array> cards();
 
  private:
   using Answer = core::Task<core::Result<boost::json::value>>;
@@ -66,22 +67,20 @@ class LibraryFolders final : public views::FolderSource {
   Answer find(boost::json::object params);
   Answer backup(boost::json::object params);
   Answer read(boost::json::object params);
+  Answer verify(boost::json::object params);
   Answer trash(boost::json::object params);
 
-  struct Examined {
-    core::Result<services::folders::FolderCoverage> coverage;
-    services::folders::Verdict verdict;
-  };
-  /// Also updates the folder's gauges.
-  core::Task<Examined> examine(std::shared_ptr<services::folders::Folder> folder);
-
+  /// kNotFound unless it is the id of a folder of this node.
+  core::Result<std::shared_ptr<services::folders::Folder>> own_folder(const std::string& id) const;
+  bool is_owner(const core::Principal& user, const services::folders::Folder& folder) const;
   std::string login_of(const std::string& owner) const;
   /// With the counts of the `awaited` scan, if that has ended.
   boost::json::object folder_json(const services::folders::Folder& folder, std::uint64_t awaited = 0) const;
   boost::json::object listed_json(const services::file_lists::ListedFolder& folder) const;
 
   const std::unique_ptr<services::folders::FolderService> service_;
-  const distributed::transfer::Uplink* const uplink_;
+  const HostCommand host_;
+  BackupMonitor monitor_;
   /// The cached result of the `folder.files` request that a client is paging through.
   std::string listed_id_;
   std::vector<services::folders::FolderCoverage::File> listed_files_;
@@ -92,13 +91,6 @@ class LibraryFolders final : public views::FolderSource {
     services::folders::BackupListing listing;
   };
   std::optional<Restoring> restoring_;
-  struct Monitored {
-    views::FolderGauges gauges;
-    std::optional<core::WallTime> last_scan;
-    core::Instant earliest{}, latest{};  ///< of the next count: after another scan, and without one
-  };
-  std::map<std::string, Monitored> monitored_;  ///< by id
-  core::Background background_;
 };
 
 }  // namespace kadenza::operations

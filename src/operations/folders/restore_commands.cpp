@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "core/await_on.hpp"
-#include "core/base32.hpp"
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
+#include "operations/folders/path_json.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/restore/restores.hpp"
 
@@ -77,8 +77,7 @@ RestoreAnswer advance_restore(FolderService& service, boost::json::object params
                                               .bytes_left = core::json_number(params, "bytes_left"),
                                               .seconds_left = core::json_number(params, "seconds_left")};
   for (const std::string& text : core::json_texts(params, "written")) {
-    std::vector<std::uint8_t> path(text.size() * 5 / 8);
-    if (core::base32_decode(text, path)) progress.written.emplace_back(path.begin(), path.end());
+    if (auto path = path_from_base32(text)) progress.written.push_back(std::move(*path));
   }
   KADENZA_CO_TRY_VOID(
       co_await service.restores().advance(core::json_text(params, "folder"), std::move(progress)));
@@ -146,9 +145,12 @@ std::vector<Finding> inherited_findings(FolderService& service) {
   std::vector<Finding> all;
   for (const auto& [id, restore] : service.restores().all()) {
     if (restore.phase != Restore::Phase::kInherited) continue;
-    all.push_back({"folder", Finding::Severity::kWarning,
+    all.push_back({"folder",
+                   Finding::Severity::kWarning,
                    core::message("folder_finding", "Library folder {}: {}", restore.path,
-                                 describe_restore(id, restore, now))});
+                                 describe_restore(id, restore, now)),
+                   {ProblemKind::kRestoreStuck, id, services::folders::display_path(restore.path)},
+                   "folder restore " + id});
   }
   return all;
 }

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/folders/folder_findings.hpp"
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "core/plausible_time.hpp"
+#include "core/shell_word.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+using services::folders::Verdict;
+
+class FolderFindings {
+ public:
+  FolderFindings(const ExaminedFolder& folder, const FolderPast& past)
+      : folder_(folder),
+        past_(past),
+        id_(folder.progress.settings.id),
+        path_(folder.progress.settings.path) {}
+
+  Finding of_cause(const Verdict::Cause& cause) const {
+    using enum ProblemKind;
+    Finding finding = warning(cause);
+    const auto set = [&](ProblemKind kind, std::string command, std::string_view part = "") {
+      finding.topic = topic(kind, part);
+      finding.command = std::move(command);
+    };
+    if (cause.kind == "damaged" || cause.kind == "restore_test") finding.severity = Finding::Severity::kError;
+    if (cause.kind == "damaged") {
+      set(kFilesDamaged, "folder repair " + core::shell_word(path_));
+    } else if (cause.kind == "restore_test") {
+      set(kRestoreTestFailed, "folder verify " + id_);
+    } else if (cause.kind == "offline") {
+      set(kFolderOffline, "");
+    } else if (cause.kind == "waiting") {
+      set(kBackupStuck, "", "/scan");
+    } else if (cause.kind == "unreadable") {
+      set(kFilesUnreadable, "folder status --files " + id_,
+          cause.detail.id() == "folder_backup_gaps" ? "" : "/directories");
+    } else if (cause.kind == "paused") {
+      set(kBackupPaused, "uplink resume");
+    } else if (cause.kind == "restoring") {
+      set(kRestoreStuck, "folder restore " + id_);
+      finding.since = past_.restore_advanced;
+    } else if (cause.kind == "no_other_node" && !past_.complete_through) {
+      set(kOther, "");  // a lone node by choice
+    } else {
+      set(kBackupStuck, "");
+      time_stuck_backup(cause, finding);
+    }
+    return finding;
+  }
+
+  Finding of_notice(const Verdict::Cause& notice) const {
+    Finding finding = warning(notice);
+    if (notice.kind == "changed") {
+      finding.topic = topic(ProblemKind::kAudioChanged);
+    } else if (notice.kind == "vanished") {
+      finding.topic = topic(ProblemKind::kFilesVanished);
+      finding.command = "folder restore " + id_;
+    } else {
+      finding.severity = Finding::Severity::kOk;
+    }
+    return finding;
+  }
+
+  void add_unknown(std::vector<Finding>& all) const {
+    using enum ProblemKind;
+    const auto add = [&](ProblemKind kind, std::string_view part = "") {
+      all.push_back(unknown_finding(topic(kind, part)));
+    };
+    if (!folder_.progress.last_scan && !folder_.progress.problem) {
+      add(kFolderOffline);
+      add(kBackupStuck, "/scan");
+    }
+    if (!folder_.progress.last_scan || folder_.progress.problem) add(kFilesUnreadable, "/directories");
+    // The time without progress starts again with each restart of either node.
+    if (folder_.verdict.state == Verdict::State::kInProgress && !past_.has_advanced) add(kBackupStuck);
+    if (folder_.coverage) return;
+    for (const auto kind : {kFilesDamaged, kAudioChanged, kFilesVanished, kFilesUnreadable, kBackupPaused})
+      add(kind);
+  }
+
+ private:
+  Topic topic(ProblemKind kind, std::string_view part = "") const {
+    return {kind, id_ + std::string(part), path_};
+  }
+
+  Finding warning(const Verdict::Cause& cause) const {
+    return {"folder", Finding::Severity::kWarning,
+            core::message("folder_finding", "Library folder {}: {}", path_, cause.detail)};
+  }
+
+  void time_stuck_backup(const Verdict::Cause& cause, Finding& finding) const {
+    if (!folder_.coverage) return;
+    const auto last_change = folder_.coverage->last_change;
+    const bool has_new_files = !past_.complete_through || last_change > *past_.complete_through;
+    // With nothing to copy, it only waits for a node, and is told with that.
+    if (cause.kind == "nodes_offline" && !has_new_files) finding.delay = std::chrono::days(3);
+    // A few new albums start no check, so this may be noticed a day late.
+    if (cause.kind == "no_space" && has_new_files && core::is_plausible(last_change))
+      finding.since = last_change;
+  }
+
+  const ExaminedFolder& folder_;
+  const FolderPast& past_;
+  const std::string& id_;
+  const std::string& path_;
+};
+
+}  // namespace
+
+std::vector<Finding> folder_findings(const ExaminedFolder& folder, const FolderPast& past) {
+  const FolderFindings findings(folder, past);
+  std::vector<Finding> all;
+  for (const auto& cause : folder.verdict.causes) all.push_back(findings.of_cause(cause));
+  for (const auto& notice : folder.verdict.notices) all.push_back(findings.of_notice(notice));
+  if (folder.verdict.causes.empty()) {
+    const std::string& path = folder.progress.settings.path;
+    all.push_back({"folder", Finding::Severity::kOk,
+                   folder.verdict.state == Verdict::State::kBackedUp
+                       ? core::message("folder_backed_up", "{} is backed up.", path)
+                       : core::message("folder_backing_up", "The backup of {} is in progress.", path)});
+  }
+  findings.add_unknown(all);
+  return all;
+}
+
+}  // namespace kadenza::operations

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/folders/restore_tests.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "core/backoff.hpp"
+#include "core/json_getters.hpp"
+#include "core/log.hpp"
+#include "core/maintenance_time.hpp"
+#include "core/message_json.hpp"
+#include "core/plausible_time.hpp"
+#include "operations/folders/path_json.hpp"
+#include "views/http_date.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+constexpr auto kFirstTestDelay = std::chrono::days(1), kTestPeriod = std::chrono::days(7);
+constexpr int kPeriodsBeforeRetest = 60;
+/// No divisor of a day, so that a friend who is off at night is met by day.
+constexpr auto kRetestDelayMax = std::chrono::hours(13);
+
+core::WallTime maintenance_after(core::WallTime time) {
+  return time + std::chrono::ceil<std::chrono::milliseconds>(core::until_maintenance(time));
+}
+
+core::WallTime time_member(const boost::json::value& entry, std::string_view name) {
+  return core::WallTime(std::chrono::milliseconds(core::json_number(entry, name)));
+}
+
+BackupRecord backup_record_from(const boost::json::value& entry) {
+  BackupRecord record;
+  if (core::json_member(entry, "complete_through_ms").is_number())
+    record.complete_through = time_member(entry, "complete_through_ms");
+  record.nodes = core::json_texts(entry, "nodes");
+  record.next_test = time_member(entry, "next_test_ms");
+  record.passed = time_member(entry, "passed_ms");
+  record.failed = time_member(entry, "failed_ms");
+  record.failure = core::message_in(core::json_member(entry, "failure"));
+  for (const std::string& text : core::json_texts(entry, "failed_paths_base32"))
+    record.failed_paths.push_back(path_from_base32(text).value_or(""));
+  return record;
+}
+
+boost::json::object backup_record_json(const BackupRecord& record) {
+  boost::json::object entry{{"next_test_ms", record.next_test.time_since_epoch().count()},
+                            {"passed_ms", record.passed.time_since_epoch().count()},
+                            {"failed_ms", record.failed.time_since_epoch().count()}};
+  if (record.complete_through)
+    entry["complete_through_ms"] = record.complete_through->time_since_epoch().count();
+  entry["nodes"] = boost::json::array(record.nodes.begin(), record.nodes.end());
+  if (!record.failure.empty()) entry["failure"] = core::with_message({}, record.failure);
+  auto& paths = entry["failed_paths_base32"].emplace_array();
+  for (const std::string& path : record.failed_paths) paths.emplace_back(path_in_base32(path));
+  return entry;
+}
+
+void clear_failure(BackupRecord& record) {
+  record.failed = {};
+  record.failure = {};
+  record.failed_paths.clear();
+}
+
+}  // namespace
+
+boost::json::object BackupRecord::test_json() const {
+  boost::json::object json;
+  if (passed != core::WallTime()) json["passed"] = views::rfc3339(passed);
+  if (failed != core::WallTime()) json["failed"] = views::rfc3339(failed);
+  return json;
+}
+
+core::Message failed_restore_test(const std::string& id, const core::Message& failure) {
+  return core::message(
+      "folder_restore_test_failed",
+      "{} They copy these again by themselves, so keep the folder as it is. Run “kadenza doctor” "
+      "on their hosts to check the disks, and repeat the restore test with “kadenza folder verify {}”.",
+      failure, id);
+}
+
+RestoreTests::RestoreTests(services::folders::FolderService& service, services::folders::RemoteBackup* remote,
+                           core::Duration period, core::Background& background)
+    : service_(service),
+      remote_(remote),
+      period_(period),
+      background_(background),
+      file_(service.context().directory / "tests.json", service.context().blocking) {
+  const auto saved = file_.load();
+  for (const auto& entry : core::json_object(core::json_member(saved, "folders"))) {
+    std::string id(entry.key());
+    if (service.has_read(id)) records_.emplace(std::move(id), backup_record_from(entry.value()));
+  }
+}
+
+void RestoreTests::save() {
+  auto write = [this] {
+    boost::json::object saved{{"version", 1}};
+    auto& folders = saved["folders"].emplace_object();
+    for (const auto& entry : records_) folders[entry.first] = backup_record_json(entry.second);
+    return file_.save(std::move(saved));
+  };
+  background_.spawn(std::move(write));
+}
+
+BackupRecord& RestoreTests::record_of(const std::string& id) {
+  const auto [record, is_new] = records_.try_emplace(id);
+  if (is_new) {
+    record->second.next_test = maintenance_after(service_.context().clock.wall_now() + kFirstTestDelay);
+    save();
+  }
+  return record->second;
+}
+
+void RestoreTests::forget(const std::string& id) {
+  retries_.erase(id);
+  if (records_.erase(id) > 0) save();
+}
+
+void RestoreTests::note(const std::string& id, const services::folders::FolderCoverage& coverage,
+                        bool is_idle) {
+  BackupRecord& record = record_of(id);
+  std::vector<std::string> nodes;
+  for (const core::NodeHealth& node : coverage.nodes) {
+    if (node.counted ? node.songs > 0 : std::ranges::count(record.nodes, node.name) > 0)
+      nodes.push_back(node.name);
+  }
+  record.nodes = std::move(nodes);
+  if (!coverage.backup_possible) {
+    clear_failure(record);  // the status says that there is no backup to test
+  } else if (is_idle && coverage.files_left == 0 && coverage.list_backed_up) {
+    record.complete_through = std::min(coverage.last_change, service_.context().clock.wall_now());
+  }
+  save();
+}
+
+bool RestoreTests::is_due(const services::folders::Folder& folder) {
+  const core::Clock& clock = service_.context().clock;
+  const auto progress = folder.progress();
+  const auto now = clock.wall_now();
+  if (!core::is_plausible(now) || clock.now() < retries_[progress.settings.id].at) return false;
+  const BackupRecord& record = record_of(progress.settings.id);
+  // A date that is too far ahead came from a wrong clock.
+  const bool is_time = now >= record.next_test || record.next_test > now + 2 * kTestPeriod;
+  return (is_time || !record.failure.empty()) &&
+         progress.state != services::folders::FolderProgress::State::kScanning;
+}
+
+core::Task<void> RestoreTests::run() {
+  const auto& context = service_.context();
+  while (remote_ != nullptr) {
+    co_await context.timers.sleep_until(context.clock.now() + period_);
+    const auto folders = service_.select("");
+    for (const auto& folder : *folders) {
+      if (!is_due(*folder)) continue;
+      const auto result = co_await test(folder, true);
+      if (!result)
+        core::log::debug("{}: no restore test: {}", folder->state().settings.path, result.error().detail);
+    }
+  }
+}
+
+core::Task<core::Result<services::folders::RestoreTestResult>> RestoreTests::test(
+    std::shared_ptr<services::folders::Folder> folder, bool in_background) {
+  if (remote_ == nullptr) co_return core::fail(core::Errc::kConflict, services::folders::no_other_node());
+  const core::Clock& clock = service_.context().clock;
+  const std::string id = folder->state().settings.id;
+  services::folders::RestoreTestRequest request{
+      record_of(id).complete_through, record_of(id).failed_paths, in_background,
+      static_cast<std::uint64_t>(clock.now().time_since_epoch().count())};
+  auto result = co_await services::folders::test_restore(folder->state(), *remote_, std::move(request));
+  if (!service_.select(id)) co_return result;  // it was removed meanwhile
+
+  BackupRecord& record = record_of(id);
+  const auto now = clock.wall_now();
+  if (result && result->failure) {
+    record.failed = now;
+    record.failure = *result->failure;
+    if (!result->failed_paths.empty()) record.failed_paths = result->failed_paths;
+  } else if (result) {
+    clear_failure(record);
+  }
+  if (result && !result->failure && (result->restored > 0 || result->pending == 0)) {
+    record.passed = now;
+    record.next_test = maintenance_after(now + kTestPeriod - std::chrono::days(1));
+    retries_.erase(id);
+    core::log::info("{}: the restore test has passed", folder->state().settings.path);
+  } else {
+    Retry& retry = retries_[id];
+    retry.delay = core::Backoff{kPeriodsBeforeRetest * period_, kRetestDelayMax}.next(
+        in_background ? retry.delay : core::Duration());
+    retry.at = clock.now() + retry.delay;
+  }
+  save();
+  co_return result;
+}
+
+}  // namespace kadenza::operations

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "core/background.hpp"
+#include "operations/storage/json_file.hpp"
+#include "services/folders/folder_service.hpp"
+#include "services/folders/verify/restore_test.hpp"
+
+namespace kadenza::operations {
+
+/// What this node has learnt about one folder's backup, and remembers across restarts.
+struct BackupRecord {
+  std::optional<core::WallTime> complete_through;  ///< as in RestoreTestRequest
+  std::vector<std::string> nodes;                  ///< that had copies when they last answered
+  core::WallTime next_test{};
+  core::WallTime passed{}, failed{};  ///< zero: never, and not the last time
+  core::Message failure;
+  std::vector<std::string> failed_paths;
+
+  /// RestoreTest of docs/openapi.yaml.
+  boost::json::object test_json() const;
+};
+
+/// RestoreTestResult::failure of the folder with this id, with the remedy.
+core::Message failed_restore_test(const std::string& id, const core::Message& failure);
+
+/// Schedules the restore tests of this node's folders, and keeps their records in folders/tests.json. The
+/// first test follows a day after a folder is added, and then one each week, at the time of the daily
+/// maintenance. One that fails or cannot decide is repeated at doubling intervals. On the service's strand;
+/// what it is given outlives it.
+class RestoreTests {
+ public:
+  /// Blocking. `remote` is null on a standalone node, and `period` is that of ProblemMonitor.
+  RestoreTests(services::folders::FolderService& service, services::folders::RemoteBackup* remote,
+               core::Duration period, core::Background& background);
+
+  /// Until it is cancelled.
+  core::Task<void> run();
+  /// Tests now, and records the result.
+  core::Task<core::Result<services::folders::RestoreTestResult>> test(
+      std::shared_ptr<services::folders::Folder> folder, bool in_background);
+
+  /// Learns from a count. `is_idle`: no scan was changing the list.
+  void note(const std::string& id, const services::folders::FolderCoverage& coverage, bool is_idle);
+  /// Valid until the caller suspends.
+  const BackupRecord& record(const std::string& id) { return record_of(id); }
+  void forget(const std::string& id);
+
+ private:
+  struct Retry {
+    core::Duration delay{};
+    core::Instant at{};
+  };
+
+  BackupRecord& record_of(const std::string& id);
+  bool is_due(const services::folders::Folder& folder);
+  void save();
+
+  services::folders::FolderService& service_;
+  services::folders::RemoteBackup* const remote_;
+  const core::Duration period_;
+  core::Background& background_;
+  JsonFile file_;
+  std::map<std::string, BackupRecord> records_;  ///< by the folder's id
+  std::map<std::string, Retry> retries_;         ///< likewise
+};
+
+}  // namespace kadenza::operations

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/problems/apprise.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <sstream>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/experimental/awaitable_operators.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/read.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "core/await_tuple.hpp"
+#include "core/text.hpp"
+#include "core/unique_fd.hpp"
+#include "operations/child_process.hpp"
+#include "services/folders/file_reader.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+constexpr auto kAppriseTimeout = std::chrono::minutes(2);
+constexpr std::size_t kAppriseOutputBytesMax = 64U << 10U, kAppriseReasonBytesMax = 400;
+
+core::UniqueFd memory_file(std::string_view content) {
+  core::UniqueFd file(::memfd_create("notification", MFD_CLOEXEC));
+  if (file && ::pwrite(file.get(), content.data(), content.size(), 0) != std::ssize(content)) file.reset();
+  return file;
+}
+
+/// Proxies and certificates are set in the environment. Kadenza's own settings may be secrets.
+std::vector<std::string> apprise_environment() {
+  std::vector<std::string> environment{"PYTHONUTF8=1"};
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    const std::string_view text(*variable);
+    if (!text.starts_with("KADENZA_") && !text.starts_with("APPRISE_") && !text.starts_with("PYTHON"))
+      environment.emplace_back(text);
+  }
+  return environment;
+}
+
+/// Its warnings and errors, which it logs as "TIME - LEVEL - TEXT", without the words that are URLs.
+std::string apprise_complaints(const std::string& output) {
+  std::string complaints;
+  std::istringstream lines(output);
+  for (std::string line; std::getline(lines, line);) {
+    const auto level = std::min(line.find("WARNING - "), line.find("ERROR - "));
+    if (level == std::string::npos) continue;
+    std::istringstream words(line.substr(line.find(" - ", level) + 3));
+    for (std::string word; words >> word;) complaints += (word.contains("://") ? "URL" : word) + ' ';
+  }
+  return services::folders::display_path(
+      core::trimmed(core::utf8_prefix(complaints, kAppriseReasonBytesMax)));
+}
+
+core::Message apprise_failure(const std::string& output) {
+  const auto complaints = apprise_complaints(output);
+  if (output.contains("You must specify at least one server URL")) {
+    return core::message(
+        "notify_url_refused",
+        "Apprise does not accept this URL. Compare it with the forms that “apprise --details” "
+        "lists, correct serve.notify and restart the node. Apprise says: {}",
+        complaints);
+  }
+  if (complaints.empty()) {
+    return core::message("notify_apprise_failed",
+                         "Apprise failed without saying why. Check that “apprise --version” works for the "
+                         "node's user.");
+  }
+  return core::message("notify_send_failed",
+                       "The service did not take the message. Check that it is running, and the address and "
+                       "credentials in serve.notify. Apprise says: {}",
+                       complaints);
+}
+
+}  // namespace
+
+core::Result<std::filesystem::path> find_apprise() {
+  if (auto program = find_program("apprise")) return std::move(*program);
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("notify_apprise_missing",
+                                  "The program apprise is not installed on this node. Run “sudo apt install "
+                                  "apprise”."));
+}
+
+core::Task<core::Result<void>> send_with_apprise(std::string url, Notification notification) {
+  namespace asio = boost::asio;
+  using asio::experimental::awaitable_operators::operator||;
+  KADENZA_CO_TRY(const auto program, find_apprise());
+  const auto configuration = memory_file(url + '\n'), body = memory_file(notification.body);
+  std::array<int, 2> ends{};
+  if (!configuration || !body || ::pipe2(ends.data(), O_CLOEXEC) != 0)
+    co_return core::fail(core::Errc::kInternal, "cannot create the files for apprise");
+  const auto executor = co_await asio::this_coro::executor;
+  asio::posix::stream_descriptor pipe(executor, ends[0]);
+  core::UniqueFd write_end(ends[1]);
+  std::vector<std::string> arguments{program.string(), "-vv", "--config=/proc/self/fd/3",
+                                     "--title=" + notification.title,
+                                     "--notification-type=" + std::string(notification.type)};
+  const ChildProcess::Descriptors descriptors{write_end.get(), body.get(), configuration.get()};
+  ChildProcess child(std::move(arguments), apprise_environment(), descriptors);
+  write_end.reset();
+
+  asio::steady_timer timeout(executor, kAppriseTimeout);
+  std::string output;
+  auto end_or_timeout =
+      asio::async_read(pipe, asio::dynamic_buffer(output, kAppriseOutputBytesMax), core::kAwaitTuple) ||
+      timeout.async_wait(core::kAwaitTuple);
+  const auto first = co_await std::move(end_or_timeout);
+  if (first.index() == 1) {
+    co_return core::fail(core::Errc::kUnavailable,
+                         core::message("notify_timeout",
+                                       "The service did not answer within two minutes. Check its address in "
+                                       "serve.notify."));
+  }
+  const bool has_ended = std::get<0>(std::get<0>(first)) == asio::error::eof;
+  if (has_ended && child.wait()) co_return core::Result<void>();
+  co_return core::fail(core::Errc::kUnavailable, apprise_failure(output));
+}
+
+}  // namespace kadenza::operations

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include <boost/json/value.hpp>
+
+#include "operations/host_command.hpp"
+#include "operations/problems/problem_list.hpp"
+
+/// Decides what to send to one destination, by comparing the alerts with what it was last sent. So there is
+/// no queue: a failed send is composed anew, and a new destination gets what is open. Pure.
+namespace kadenza::operations {
+
+/// Telegram, the strictest of the common services, takes 4,096 characters with the title.
+inline constexpr std::size_t kNotificationBytesMax = 3500;
+
+struct Notification {
+  std::string title, body;
+  std::string_view type;  ///< of Apprise: info, success, warning or failure
+};
+
+struct SentProblem {
+  core::WallTime at{};
+  bool as_error = false;
+  core::Message title;
+};
+using SentProblems = std::map<std::string, SentProblem>;  ///< by id
+
+boost::json::value sent_problems_json(const SentProblems& sent);
+SentProblems sent_problems_from(const boost::json::value& saved);
+
+/// How this node speaks to its operator.
+struct OperatorVoice {
+  std::string node;
+  /// Into the node's language. Thread-safe.
+  std::function<std::string(const core::Message&)> translate;
+  HostCommand host = {};
+};
+
+/// One message with the alerts that are new or have become errors, and the problems that have ended. A week
+/// after an alert was sent it has all that are open. None if there is nothing to say. Updates `sent`, which
+/// the caller keeps only if the message is delivered.
+std::optional<Notification> next_notification(std::span<const Problem> problems, SentProblems& sent,
+                                              const OperatorVoice& voice, core::WallTime now);
+
+Notification test_notification(const OperatorVoice& voice);
+
+}  // namespace kadenza::operations
