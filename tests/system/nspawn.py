@@ -31,7 +31,7 @@ def newest_package():
 
 
 def tree_for(package):
-    depends = output_of("dpkg-deb", "--field", package, "Depends")
+    depends = output_of("dpkg-deb", "--field", package, "Depends") + ", apprise"
     return output_of(REPOSITORY / "scripts/debian_tree", f"{depends}, {TOOLS}")
 
 

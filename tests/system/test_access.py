@@ -197,6 +197,10 @@ ROUTES = {
     "GET /health": (admins(200), plain),
     "GET /folders": (admins(200), plain),
     "POST /folders/scan": (admins(202), plain),
+    "GET /folders/{id}/changes": (admins(404), lambda w, u: call("none")),
+    "POST /folders/{id}/accept": (admins(404), lambda w, u: call("none", json={"paths_base32": ["me"]})),
+    "GET /problems": (admins(200), plain),
+    "GET /safety": (admins(200), plain),
 
     "POST /session": (anyone(201), lambda w, u: call(json={"user": w.callers["other"].name, "password": PASSWORD})),
     "GET /session": (users(200), plain),

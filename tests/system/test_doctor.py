@@ -22,7 +22,7 @@ def test_a_healthy_node_has_no_errors(new_node, standalone):
     node = new_node(standalone=standalone)
     assert not findings(node, severity="error")
     checks = {one["check"] for one in node.json("/doctor")["findings"]}
-    local = {"clock", "disk", "file_system", "sandbox"}
+    local = {"clock", "disk", "file_system", "notify", "sandbox"}
     assert checks == local if standalone else checks >= local | {"certificate", "issuer", "membership", "replication"}
     assert "OK       The media sandbox works." in at_node(node, "doctor").stdout
     assert "funciona" in node.cli("doctor", "--data", node.data, env={"LANGUAGE": "es"}).stdout

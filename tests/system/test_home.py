@@ -11,6 +11,7 @@ import pytest
 from domains import CLOUDFLARE_NAME, DESEC_NAME, TOKEN, Phone, Services, provider_of
 from fixtures import mp3
 from hosts import HTTP_PORT
+from inbox import Inbox
 from kadenza import REPOSITORY, wait_until
 from machines import PASSWORD
 from nspawn import Debian, is_real_root, output_of
@@ -181,6 +182,17 @@ def test_a_backup_is_seeded_from_a_folder_that_the_service_cannot_see(hosts, ins
     friend.run(JOIN.replace("TOKEN", re.search(r"kadenza-join-\S+", owner.run(INVITE_NODE))[0]))
     wait_song(friend, "Seeded")
     assert "Files taken: 1 " in friend.run("sudo chmod 700 ~/Disk; sudo kadenza folder seed ~/Disk")
+
+
+def test_notifications_are_set_up_as_the_guide_says_and_leave_the_sandbox(installed):
+    machine = installed()
+    assert "kadenza notify --help" in machine.run(SET_UP)
+    guide = (REPOSITORY / "docs/guides/notifications.md").read_text()
+    with contextlib.closing(machine.host.call(Inbox)) as inbox:
+        machine.run(f"""echo 'notify = ["{inbox.url}"]' | sudo tee -a /etc/kadenza/config.toml""")
+        for command in re.findall(r"^ *(sudo (?!apt).*)", guide, re.MULTILINE):
+            printed = machine.run(command)
+        assert "sent" in printed and "Test message" in inbox.next()[0]
 
 
 def test_the_advice_for_a_usb_disk_works(loop_device, installed, next_tune):

@@ -7,6 +7,7 @@ from kadenza import REPOSITORY, wait_until
 
 ONLY_WITH_HTTPS = "kadenza_tls_certificate_expiry_timestamp_seconds"
 ONLY_WITH_DOMAIN = "kadenza_domain_certificate_expiry_timestamp_seconds"
+ONLY_WITH_PROBLEMS = {"kadenza_problem_since_timestamp_seconds": ("gauge", {"id", "severity"})}
 REFERENCE = (REPOSITORY / "docs/reference/metrics.md").read_text()
 DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels)))
               for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", REFERENCE, re.MULTILINE)}
@@ -26,7 +27,8 @@ def test_the_reference_matches_a_node(new_node, next_tune, tmp_path):
         return set(re.findall(r'(\w+)="', "".join(series)))
 
     served = {name: (kind, labels(name)) for name, kind in re.findall(r"^# TYPE (\w+) (\w+)$", text, re.MULTILINE)}
-    assert served | {ONLY_WITH_HTTPS: ("gauge", set()), ONLY_WITH_DOMAIN: ("gauge", set())} == DOCUMENTED
+    assert served | ONLY_WITH_PROBLEMS | {ONLY_WITH_HTTPS: ("gauge", set()),
+                                          ONLY_WITH_DOMAIN: ("gauge", set())} == DOCUMENTED
 
 
 def test_the_source_and_the_alerts_name_only_documented_metrics():

@@ -45,6 +45,8 @@ def follow(run, random, node, advice):
                 run.scan(node)
         case ["folder", "drop-old-tags", *_]:
             retag_steps.drop_while_full(run, random, node)
+        case ["folder", "prune", _, "--all"]:
+            steps.prune_folder(run, node, True)  # as one who meant to delete the files that have vanished
         case ["folder", "remove", *_]:
             pass  # advised only for a folder that is gone for good, which is the step `forget`
         case _:

@@ -379,7 +379,10 @@ def delete_file(run, random):
 def prune(run, random):
     """Without --all it releases nothing that has a copy."""
     node = pick(random, (node for node in run.world.running if node.disk.id and run.model.folders[node.name].gone()))
-    everything = random.random() < 0.75
+    prune_folder(run, node, random.random() < 0.75)
+
+
+def prune_folder(run, node, everything):
     run.note(f"{node.name} prunes{' --all' * everything}")
     control(node, "folder.prune", folder=node.disk.id, all=everything, dry_run=True)  # an offline folder is refused
     if everything:

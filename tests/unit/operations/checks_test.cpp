@@ -72,6 +72,19 @@ TEST_F(DoctorChecks, TellsAnOfflineMemberFromAStalledOne) {
   EXPECT_EQ(problems(), "warning member_connection_stalled");
 }
 
+TEST_F(DoctorChecks, ALargeDiskIsLowAtAFiftieth) {
+  facts_.disks = {{"data", 39'000'000'000, 2'000'000'000'000}};
+  EXPECT_EQ(problems(), "warning disk_space_low");
+  facts_.disks[0].available = 40'000'000'000;
+  EXPECT_EQ(problems(), "");
+}
+
+TEST_F(DoctorChecks, SleepingLaptopsAreNoProblem) {
+  cluster_.without_replicas = {node(2), node(3)};
+  cluster_.versions = {{node(1), "1.0.0"}};
+  EXPECT_EQ(problems(), "");
+}
+
 TEST_F(DoctorChecks, NeedsAnIssuerOnline) {
   cluster_.issuers = {node(2)};
   EXPECT_EQ(problems(), "warning single_issuer_online");

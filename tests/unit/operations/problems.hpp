@@ -12,7 +12,7 @@ namespace kadenza::operations {
 inline std::string problems_in(const std::vector<Finding>& findings) {
   std::string text;
   for (const Finding& finding : findings) {
-    if (finding.severity == Finding::Severity::kOk) continue;
+    if (!finding.is_problem()) continue;
     if (!text.empty()) text += ", ";
     text += finding.severity == Finding::Severity::kError ? "error " : "warning ";
     text += finding.detail.id();

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/folders/folder_findings.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include <gtest/gtest.h>
+
+#include "operations/problems/kinds.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+/// A folder of 1,000 files that has been backed up on one friend's node.
+class FolderProblems : public ::testing::Test {
+ protected:
+  FolderProblems() {
+    folder_.progress.last_scan = coverage_.last_change =
+        std::chrono::sys_days{std::chrono::year{2026} / 3 / 1};
+    folder_.progress.state = services::folders::FolderProgress::State::kIdle;
+    past_.complete_through = coverage_.last_change;
+    coverage_.backup_possible = coverage_.list_backed_up = true;
+    coverage_.counts[0].files = 1000;
+    coverage_.nodes.resize(1);
+    coverage_.nodes[0].name = "bob";
+    coverage_.nodes[0].counted = true;
+    coverage_.nodes[0].disk = core::DiskStatus{core::DiskState::kWorking, 1'000'000};
+  }
+
+  /// With the severity kOk if there is none.
+  Finding finding(ProblemKind kind) {
+    folder_.verdict = services::folders::judge(folder_.progress, folder_.coverage);
+    const auto all = folder_findings(folder_, past_);
+    const auto found = std::ranges::find(all, kind, [](const Finding& one) { return one.topic.kind; });
+    return found == all.end() ? Finding() : *found;
+  }
+
+  ExaminedFolder folder_;
+  services::folders::FolderCoverage& coverage_ = *folder_.coverage;
+  FolderPast past_;
+};
+
+TEST_F(FolderProblems, WaitingForAFriendIsToldSoonerWithNewFiles) {
+  coverage_.nodes[0].counted = coverage_.list_backed_up = false;
+  EXPECT_EQ(alert_delay(finding(ProblemKind::kBackupStuck)), std::chrono::days(3));
+  coverage_.last_change += std::chrono::seconds(1);
+  EXPECT_EQ(alert_delay(finding(ProblemKind::kBackupStuck)), std::chrono::days(1));
+}
+
+TEST_F(FolderProblems, OnlyProgressEndsAStuckBackup) {
+  coverage_.files_left = coverage_.bytes_left = 1;
+  EXPECT_EQ(finding(ProblemKind::kBackupStuck).severity, Finding::Severity::kUnknown);
+  past_.has_advanced = true;
+  EXPECT_EQ(finding(ProblemKind::kBackupStuck).severity, Finding::Severity::kOk);
+}
+
+TEST_F(FolderProblems, ALoneNodeIsToldOnlyIfItHadABackup) {
+  coverage_.backup_possible = false;
+  EXPECT_TRUE(finding(ProblemKind::kBackupStuck).is_problem());
+  past_.complete_through.reset();
+  EXPECT_FALSE(finding(ProblemKind::kBackupStuck).is_problem());
+}
+
+TEST_F(FolderProblems, AFewDeletedAlbumsAreNoProblem) {
+  coverage_.counts[0].files = 50'000;
+  coverage_.deleted.count = 5000;
+  coverage_.deleted_in_a_day = 99;
+  EXPECT_FALSE(finding(ProblemKind::kFilesVanished).is_problem());
+  coverage_.deleted_in_a_day = 100;
+  EXPECT_TRUE(finding(ProblemKind::kFilesVanished).is_problem());
+}
+
+TEST_F(FolderProblems, AnOfflineFolderStaysSoUntilItsFirstScanEnds) {
+  folder_.progress.last_scan.reset();
+  EXPECT_EQ(finding(ProblemKind::kFolderOffline).severity, Finding::Severity::kUnknown);
+}
+
+}  // namespace
+}  // namespace kadenza::operations

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/problems/problem_list.hpp"
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "operations/problems/notification.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+using std::chrono::days;
+using std::chrono::hours;
+using std::chrono::minutes;
+using ::testing::HasSubstr;
+
+Finding found(ProblemKind kind, const std::string& subject = "attic",
+              Finding::Severity severity = Finding::Severity::kWarning) {
+  return {"folder", severity, "What to do.", {kind, subject, subject}};
+}
+
+/// A node whose every message is delivered.
+class ProblemHistory : public ::testing::Test {
+ protected:
+  /// Returns the title of the message that follows, if any.
+  std::string check(core::Duration later, const std::vector<Finding>& findings) {
+    now_ += std::chrono::floor<std::chrono::milliseconds>(later);
+    list_.update(findings, now_);
+    last_ = next_notification(list_.problems(), sent_, voice_, now_).value_or(Notification());
+    return last_.title;
+  }
+  void restart() {
+    list_ = ProblemList(list_.saved());
+    sent_ = sent_problems_from(sent_problems_json(sent_));
+  }
+
+  const OperatorVoice voice_{"home", [](const core::Message& message) { return std::string(message); }};
+  core::WallTime now_ = std::chrono::sys_days{std::chrono::year{2026} / 3 / 1};
+  ProblemList list_;
+  SentProblems sent_;
+  Notification last_;
+};
+
+TEST_F(ProblemHistory, OneCheckAloneRaisesNoAlert) {
+  const auto lost = found(ProblemKind::kFilesLost);
+  EXPECT_EQ(check({}, {lost}), "");
+  EXPECT_TRUE(list_.needs_check(now_));
+  EXPECT_EQ(check(minutes(1), {}), "");
+  EXPECT_EQ(check(minutes(1), {lost}), "");
+  EXPECT_EQ(check(minutes(1), {lost}), "Kadenza on home: Music is lost");
+  EXPECT_FALSE(list_.needs_check(now_));
+}
+
+TEST_F(ProblemHistory, ANodeThatIsOffAtNightIsNeverTold) {
+  for (int hour = 0; hour < 30 * 24; ++hour) {
+    const std::vector night{found(ProblemKind::kNodeOffline), found(ProblemKind::kBackupStuck)};
+    ASSERT_EQ(check(hours(1), hour % 24 < 16 ? night : std::vector<Finding>()), "") << hour;
+  }
+}
+
+TEST_F(ProblemHistory, ARestartKeepsTheTimeAndRepeatsNothing) {
+  const auto offline = found(ProblemKind::kNodeOffline);
+  check({}, {offline});
+  restart();
+  EXPECT_EQ(check(days(3), {offline}), "") << "the network may not be up yet";
+  EXPECT_EQ(check(minutes(1), {offline}), "Kadenza on home: The node attic is offline");
+  restart();
+  EXPECT_EQ(check(days(6), {offline}), "");
+  EXPECT_THAT(check(days(1), {offline}), HasSubstr("(reminder)"));
+  restart();
+  EXPECT_EQ(check(days(1), {}), "Kadenza on home: All problems are resolved");
+  EXPECT_EQ(last_.body, "Resolved: The node attic is offline");
+  EXPECT_EQ(check(days(8), {}), "");
+}
+
+TEST_F(ProblemHistory, WhatCannotBeCheckedNeitherEndsNorIsTold) {
+  const auto full = found(ProblemKind::kDiskFull);
+  const auto unknown = unknown_finding(full.topic);
+  EXPECT_EQ(check({}, {unknown}), "");
+  EXPECT_TRUE(list_.problems().empty());
+  check({}, {full});
+  EXPECT_EQ(check(hours(8), {unknown}), "");
+  EXPECT_FALSE(list_.needs_check(now_));
+  check({}, {full});
+  EXPECT_NE(check(minutes(1), {full}), "");
+  EXPECT_EQ(check(hours(16), {unknown}), "");
+  EXPECT_EQ(check(hours(8), {full}), "");
+}
+
+TEST_F(ProblemHistory, WhatBeginsTogetherSharesAMessage) {
+  const auto changed = found(ProblemKind::kAudioChanged), vanished = found(ProblemKind::kFilesVanished);
+  const auto offline = found(ProblemKind::kNodeOffline);
+  check({}, {changed, offline});
+  check(minutes(50), {changed, vanished, offline});
+  EXPECT_EQ(check(minutes(190), {changed, vanished, offline}), "Kadenza on home: Problems: 2");
+  EXPECT_EQ(check(hours(1), {vanished, offline}), "Kadenza on home: Resolved: 1. Still open: 1");
+}
+
+TEST_F(ProblemHistory, AWarningThatBecomesAnErrorIsToldOnceMore) {
+  const auto low = found(ProblemKind::kDiskLow),
+             critical = found(ProblemKind::kDiskLow, "attic", Finding::Severity::kError);
+  check({}, {low});
+  EXPECT_NE(check(hours(1), {low}), "");
+  EXPECT_NE(check(hours(1), {critical}), "");
+  EXPECT_EQ(last_.type, "failure");
+  EXPECT_EQ(check(hours(1), {low}), "");
+  EXPECT_EQ(check(hours(1), {critical}), "");
+}
+
+TEST_F(ProblemHistory, AFlappingDiskIsToldTwiceADay) {
+  const auto failed = found(ProblemKind::kDiskFailed);
+  int messages = 0;
+  for (int step = 0; step < 24 * 6; ++step)
+    messages +=
+        check(minutes(10), step % 3 < 2 ? std::vector{failed} : std::vector<Finding>()).empty() ? 0 : 1;
+  EXPECT_EQ(messages, 4);
+  check({}, {failed});
+  EXPECT_NE(check(hours(1), {failed}), "");
+}
+
+TEST_F(ProblemHistory, OtherWarningsAreOnlyShown) {
+  const auto minor = found(ProblemKind::kOther),
+             error = found(ProblemKind::kOther, "cellar", Finding::Severity::kError);
+  check({}, {minor, minor, error});
+  EXPECT_NE(list_.problems()[1].id, list_.problems()[2].id);
+  EXPECT_EQ(check(days(2), {minor, minor, error}), "");
+  EXPECT_EQ(check(days(1), {minor, minor, error}), "Kadenza on home: Problems: 1");
+}
+
+TEST_F(ProblemHistory, AClockThatWasAheadDelaysNothing) {
+  const auto offline = found(ProblemKind::kFolderOffline);
+  check(days(400), {offline});
+  check(-days(400), {offline});
+  EXPECT_NE(check(days(1), {offline}), "");
+}
+
+TEST_F(ProblemHistory, AMessageHasALimitAndNamesAddNoLines) {
+  std::vector<Finding> many;
+  many.reserve(64);
+  for (int i = 0; i < 64; ++i)
+    many.push_back(
+        found(ProblemKind::kFilesDamaged, std::to_string(i) + "\r\nBcc: " + std::string(300, 'x')));
+  check({}, many);
+  check({}, many);
+  EXPECT_LE(last_.body.size(), kNotificationBytesMax);
+  EXPECT_THAT(last_.body, HasSubstr(" more."));
+  EXPECT_THAT(last_.body, ::testing::Not(HasSubstr("\nBcc")));
+}
+
+}  // namespace
+}  // namespace kadenza::operations
