@@ -116,7 +116,7 @@ class Journey:
         self.homes.owner.limit_uplink(SLOW_RATE)
         self.write("Progressive rock")
         ticket = control(self.owner, "folder.scan")["folders"][0]["requested"]
-        self.time_requests_until(lambda: self.copied() >= 0.25 or
+        self.time_requests_until(lambda: self.copied() >= 0.1 or
                                  control(self.owner, "folder.progress")["folders"][0]["completed"] >= ticket)
         self.step = "restart"
         self.report()
@@ -125,6 +125,7 @@ class Journey:
             node.kill()
             node.launch()
             wait_until(node.is_ready, "the node is back", 600)
+            node.http.headers["Authorization"] = f"Bearer {node.token}"  # a play may have read the old one
         self.step = "retag"
         self.homes.owner.limit_uplink(HOME_RATE)
         self.time_requests_until(lambda: self.copied() == 1)
