@@ -67,7 +67,8 @@ boost::json::object folder_changes_json(const std::string& root,
     for (const auto& [directory, files] : albums) {
       auto album = album_files_json(directory, files);
       const std::string& within = files.size() == 1 ? files.front()->path : directory;
-      album["command"] = host.with(command + path_argument(within.empty() ? root : root + '/' + within));
+      album["command"] =
+          host.with(command + path_argument(within.empty() ? root : fmt::format("{}/{}", root, within)));
       all.emplace_back(std::move(album));
     }
     return json;

@@ -117,6 +117,7 @@ class FolderFindings {
 std::vector<Finding> folder_findings(const ExaminedFolder& folder, const FolderPast& past) {
   const FolderFindings findings(folder, past);
   std::vector<Finding> all;
+  all.reserve(folder.verdict.causes.size() + folder.verdict.notices.size());
   for (const auto& cause : folder.verdict.causes) all.push_back(findings.of_cause(cause));
   for (const auto& notice : folder.verdict.notices) all.push_back(findings.of_notice(notice));
   if (folder.verdict.causes.empty()) {

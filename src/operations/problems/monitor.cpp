@@ -209,6 +209,7 @@ std::string ProblemMonitor::alerts() const {
 std::vector<views::ProblemGauge> ProblemMonitor::gauges() const {
   std::vector<views::ProblemGauge> all;
   const std::lock_guard lock(mutex_);
+  all.reserve(alerts_.size());
   for (const Problem& problem : alerts_)
     all.push_back({problem.id, problem.severity == Finding::Severity::kError, problem.since});
   return all;
