@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The list of `kadenza trash list`, with buttons that restore and delete. -->
+  The list of `kadenza trash list` by album, with buttons that restore and delete. -->
 <script lang="ts">
   import { Answer } from '../api/pager.svelte';
   import { emptyTrash, listTrash, restoreFromTrash, type Trash, type TrashEntry } from '../api/trash';
@@ -8,29 +8,36 @@
   import { serverText } from '../i18n/server';
   import { attempt } from '../ui/attempt';
   import { confirmAction, openDialog } from '../ui/dialogs.svelte';
+  import Entry from '../ui/Entry.svelte';
+  import Fold from '../ui/Fold.svelte';
+  import Limited from '../ui/Limited.svelte';
   import Panel from '../ui/Panel.svelte';
-  import Records from '../ui/Records.svelte';
+  import SkeletonRows from '../ui/SkeletonRows.svelte';
+  import States from '../ui/States.svelte';
   import { toast } from '../ui/toasts.svelte';
+  import { trashGroups, type TrashGroup } from './trash_groups';
 
+  const unfoldedMax = 20;
   let trash = $state.raw<Trash>();
-  let limit = $state(5);
   let skipReasons = $state.raw<string[]>([]);
   const answer = new Answer(async () => (trash = await listTrash()).items);
   const entries = $derived(answer.value ?? []);
   const deletable = $derived(entries.filter(({ foreign, cause }) => !foreign && cause !== 'unlisted'));
   const hasAlbum = $derived(entries.filter(({ cause, song }) => cause === 'removed' && song?.album).length > 1);
 
-  const name = ({ path, song, hash }: TrashEntry) => path ?? song?.title ?? hash;
+  const name = ({ path, song, hash }: TrashEntry) => path?.split('/').at(-1) ?? song?.title ?? hash;
   const totals = (some: TrashEntry[]) => ({
     n: some.length,
     size: bytes(some.reduce((sum, { size }) => sum + size, 0)),
   });
 
-  function detail({ path, song, cause, released_by, released_on, size, expires, foreign }: TrashEntry): string {
+  function detail(entry: TrashEntry, group: TrashGroup): string {
+    const { path, song, cause, released_by, released_on, size, expires, foreign } = entry;
     const who = released_on ? `${released_by}@${released_on}` : released_by;
     const why = t(`trash.cause.${cause}`);
     return joined(
-      !path && joined(song?.artist, song?.album),
+      !group.artist && song?.artist,
+      song?.album && path?.includes('/') && path,
       who ? t('trash.by', { why, who }) : why,
       bytes(size),
       expires ? t('trash.until', { date: date(expires) }) : t('trash.no_limit'),
@@ -39,27 +46,19 @@
   }
 
   async function restore(entry: TrashEntry) {
-    const showCommand = (text: string, value: string) =>
-      openDialog(import('../ui/CopyDialog.svelte'), {
-        title: t('removed.restore'),
-        text,
-        label: t('nodes.command'),
-        value,
-      });
     if (entry.folder) {
-      return showCommand(
-        t('trash.from_folder', { folder: entry.folder }),
-        `kadenza trash restore ${entry.id.slice(0, 16)} --to restored`,
-      );
+      return openDialog(import('../ui/CopyDialog.svelte'), {
+        title: t('removed.restore'),
+        text: t('trash.from_folder', { folder: entry.folder }),
+        label: t('trash.command'),
+        value: `kadenza trash restore ${entry.id.slice(0, 16)} --to restored`,
+      });
     }
     await attempt(async () => {
-      const { id, title, audio_hash } = await restoreFromTrash(entry.id);
-      if (audio_hash === entry.hash) toast(t('removed.restored', { title }));
-      else
-        showCommand(
-          t('trash.alternate', { title }),
-          `kadenza song alternate ${id} ${entry.hash.slice(0, 10)} --choose`,
-        );
+      const song = await restoreFromTrash(entry.id);
+      if (song.audio_hash === entry.hash) return toast(t('removed.restored', { title: song.title }));
+      toast(t('trash.alternate', { title: song.title }));
+      openDialog(import('../edit/AlternatesDialog.svelte'), { song });
     });
     await answer.load();
   }
@@ -76,23 +75,43 @@
   }
 </script>
 
+{#snippet skeleton()}<SkeletonRows count={2} />{/snippet}
+{#snippet album(group: TrashGroup)}
+  {@const { n, size } = totals(group.entries)}
+  <Fold
+    title={group.title || t('trash.no_album')}
+    detail={joined(group.artist, t('folders.files', { n }), size)}
+    open={entries.length <= unfoldedMax}
+  >
+    <Limited items={group.entries} first={unfoldedMax} key={(entry) => entry.id} list>
+      {#snippet item(entry)}
+        <Entry name={name(entry)} detail={detail(entry, group)} plain>
+          <div class="toolbar">
+            <button class="chip" aria-label="{t('removed.restore')} {name(entry)}" onclick={() => restore(entry)}
+              >{t('removed.restore')}</button
+            >
+            {#if entry.cause === 'unlisted' && !trash?.paused}
+              {@const label = t('action.delete_named', { name: name(entry) })}
+              <button class="chip" aria-label={label} onclick={() => askToDelete(label, [entry])}
+                >{t('action.delete')}</button
+              >
+            {/if}
+          </div>
+        </Entry>
+      {/snippet}
+    </Limited>
+  </Fold>
+{/snippet}
+
 <Panel title={t('trash.title')} about={t('trash.about')}>
   {#if trash?.paused}<p class="problem">{serverText(trash.paused)}</p>{/if}
-  <Records {answer} {limit} nothing={t('trash.none')} {name} {detail}>
-    {#snippet actions(entry)}
-      <div class="toolbar">
-        <button class="chip" aria-label="{t('removed.restore')} {name(entry)}" onclick={() => restore(entry)}
-          >{t('removed.restore')}</button
-        >
-        {#if entry.cause === 'unlisted' && !trash?.paused}
-          {@const label = t('action.delete_named', { name: name(entry) })}
-          <button class="chip" aria-label={label} onclick={() => askToDelete(label, [entry])}
-            >{t('action.delete')}</button
-          >
-        {/if}
-      </div>
-    {/snippet}
-  </Records>
+  {#if answer.error || !answer.value}
+    <States loading error={answer.error} retry={answer.load} {skeleton} />
+  {:else if entries.length === 0}
+    <p class="muted">{t('trash.none')}</p>
+  {:else}
+    <Limited items={trashGroups(entries)} first={20} key={(group) => group.key} item={album} />
+  {/if}
   {#if trash?.partial || trash?.next}<p class="muted">
       {t(trash.next ? 'state.partial.row_limit' : 'state.partial')}
     </p>{/if}
@@ -104,7 +123,6 @@
   {#if entries.length > 0}
     <p class="muted">{t('trash.total', totals(entries))}</p>
     <div class="toolbar">
-      {#if entries.length > limit}<button class="button" onclick={() => (limit *= 5)}>{t('trash.more')}</button>{/if}
       {#if hasAlbum}<a class="button" href="removed">{t('trash.albums')}</a>{/if}
       <button
         class="button"

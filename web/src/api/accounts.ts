@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Accounts, sessions, invitations and administration.
-import { get, items, request } from './client';
+import { items, request } from './client';
 import type { ResponseOf, Role, Schemas, Session } from './types';
 
 export type User = Schemas['User'];
 export type ActiveSession = Schemas['SessionInfo'];
 export type AppPassword = Schemas['AppPassword'];
 export type Invitation = Schemas['Invitation'];
-export type Finding = Schemas['Findings']['findings'][number];
-export type SongSet = Schemas['SongSet'];
-export type LibraryHealth = Schemas['Health'];
-export type NodeHealth = LibraryHealth['nodes'][number];
 
 export const roles: Role[] = ['listener', 'uploader', 'admin'];
 export const passwordLengthMin = 8;
@@ -46,6 +42,3 @@ export const invite = (role: Role, label: string) =>
 export const revokeInvitation = (id: string) => request<void>('DELETE', `/invitations/${id}`);
 export const inviteNode = (friend?: string) =>
   request<ResponseOf<'/api/v1/network/invitations', 'post'>>('POST', '/network/invitations', { friend });
-
-export const libraryHealth = () => get<LibraryHealth>('/health');
-export const findings = async () => (await get<Schemas['Findings']>('/doctor')).findings;

@@ -2,6 +2,7 @@
   The menu items that change a song or an album, for those who may. -->
 <script lang="ts">
   import FileUp from '@lucide/svelte/icons/file-up';
+  import Files from '@lucide/svelte/icons/files';
   import Pencil from '@lucide/svelte/icons/pencil';
   import Trash from '@lucide/svelte/icons/trash';
   import { remove, restore } from '../api/corrections';
@@ -48,6 +49,9 @@
   {#if !('songs' in item)}
     <button role="menuitem" onclick={() => openDialog(import('./ReplaceDialog.svelte'), { song: songs[0] })}
       ><FileUp size={18} /> {t('edit.replace')}</button
+    >
+    <button role="menuitem" onclick={() => openDialog(import('./AlternatesDialog.svelte'), { song: songs[0] })}
+      ><Files size={18} /> {t('alternates.title')}</button
     >
   {/if}
   <button role="menuitem" onclick={askToRemove}><Trash size={18} /> {t('removed.action')}</button>

@@ -37,6 +37,9 @@ const lazyPages: Record<string, Load> = {
   '/account': () => import('./Account.svelte'),
   '/removed': () => import('./Removed.svelte'),
   '/admin': () => import('./Admin.svelte'),
+  '/admin/users': () => import('./AdminUsers.svelte'),
+  '/admin/trash': () => import('./AdminTrash.svelte'),
+  '/admin/settings': () => import('./AdminSettings.svelte'),
   '/certificate': () => import('./Certificate.svelte'),
 };
 

@@ -59,6 +59,7 @@
   {#if live.parts}<live.parts.SessionBar />{/if}
   {#if !connection.reachable}<p class="offline" role="status"><Unreachable /></p>
   {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
+  {#if session.isAdmin}{#await import('../safety/Banner.svelte').catch(() => null) then banner}{#if banner}<banner.default />{/if}{/await}{/if}
   <main id="main" tabindex="-1" class:docked={player.song || station.current}>{@render children()}</main>
 </div>
 {#if parts && queueShown}<parts.QueuePanel onclose={() => (queueWanted = false)} />{/if}

@@ -29,7 +29,7 @@ export const library = [
 /** What a phone's Library tab leads to. Favorites have a tab of their own. */
 export const shelves = library.filter((place) => place !== favorites);
 export const playlists = { path: '/playlists', label: 'nav.playlists', icon: ListMusic, also: ['/playlist/'] } as const;
-export const admin = { path: '/admin', label: 'nav.admin', icon: Shield, also: [] as string[] } as const;
+export const admin = { path: '/admin', label: 'nav.admin', icon: Shield, also: ['/admin/'] } as const;
 export const upload = { path: '/upload', label: 'nav.upload', icon: ArrowUpFromLine, also: [] as string[] } as const;
 export const network = { path: '/network', label: 'nav.network', icon: Orbit, also: [] as string[] } as const;
 

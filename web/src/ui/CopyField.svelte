@@ -3,21 +3,16 @@
 <script lang="ts">
   import { isLocalLink } from '../api/link_scope';
   import { t } from '../i18n/index.svelte';
+  import { copySelected } from './clipboard';
   import QrCode from './QrCode.svelte';
-  import { toast } from './toasts.svelte';
 
   let { label, value, qr = false }: { label: string; value: string; qr?: boolean } = $props();
 
   let input: HTMLTextAreaElement;
 
-  async function copy() {
+  function copy() {
     input.select();
-    // Pages without HTTPS have no clipboard API.
-    const copied = await navigator.clipboard?.writeText(value).then(
-      () => true,
-      () => false,
-    );
-    toast(t(copied || document.execCommand('copy') ? 'action.copied' : 'action.copy_failed'));
+    void copySelected(value);
   }
 </script>
 

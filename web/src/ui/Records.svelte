@@ -3,6 +3,7 @@
 <script lang="ts" generics="T">
   import type { Snippet } from 'svelte';
   import type { Answer } from '../api/pager.svelte';
+  import Entry from './Entry.svelte';
   import SkeletonRows from './SkeletonRows.svelte';
   import States from './States.svelte';
 
@@ -26,45 +27,7 @@
 {:else}
   <ul>
     {#each answer.value.slice(0, limit) as item (item)}
-      <li>
-        <span class="names" class:long={detail(item).length > 100}
-          ><strong dir="auto">{name(item)}</strong><span class="muted">{detail(item)}</span></span
-        >{@render actions(item)}
-      </li>
+      <Entry name={name(item)} detail={detail(item)}>{@render actions(item)}</Entry>
     {/each}
   </ul>
 {/if}
-
-<style>
-  li {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: 4px 8px;
-    min-height: 56px;
-    padding-block: 6px;
-    border-top: 1px solid var(--line);
-  }
-  .names {
-    display: grid;
-    flex: 1 1 8em;
-    min-width: 0;
-  }
-  /* On a phone the buttons go below it. */
-  .long {
-    flex-basis: 16em;
-  }
-  strong {
-    font-weight: 600;
-    line-height: 1.3;
-    text-align: left;
-    overflow-wrap: anywhere;
-  }
-  .muted {
-    font-size: 14px;
-    overflow-wrap: anywhere;
-  }
-  ul:first-child li:first-child {
-    border-top: 0;
-  }
-</style>

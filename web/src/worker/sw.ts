@@ -104,6 +104,9 @@ const forwardedFields = ['Authorization', 'Content-Type', 'Accept', 'Range', 'If
 
 const sessionPaths = /^\/api\/v1\/(listening\/|me\/devices\/|songs\/lookup$)/;
 
+/** These call every member, so a slow response does not mean that the node has failed. */
+const slowPaths = /^\/api\/v1\/(doctor|health|safety|folders(\/[^/]+\/changes)?)$/;
+
 /** A session's commands carry ids. `attach` waits for another device, which must not count as the node's silence. */
 function isRepeatable(path: string, body: ArrayBuffer): boolean {
   if (path.endsWith('/commands')) return (JSON.parse(new TextDecoder().decode(body)) as { action: string }).action !== 'attach';
@@ -122,7 +125,7 @@ async function askOf(request: Request): Promise<Ask> {
   const body = hasBody ? await request.arrayBuffer() : undefined;
   return {
     path: path + search,
-    once: (body && !isRepeatable(path, body)) || path === '/api/v1/doctor' || path === '/api/v1/health',
+    once: (body && !isRepeatable(path, body)) || slowPaths.test(path),
     timeoutMs: path === '/api/v1/me/import' ? importTimeoutMs : undefined,
     method: request.method,
     headers: authorised(headers),

@@ -1,11 +1,10 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
   The report of `kadenza health`: songs by number of copies, the nodes, and the songs without a copy. -->
 <script lang="ts">
-  import { libraryHealth, type LibraryHealth, type NodeHealth, type SongSet } from '../api/accounts';
+  import { libraryHealth, type LibraryHealth, type NodeHealth, type SongSet } from '../api/safety';
   import { Answer } from '../api/pager.svelte';
   import { bytes, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
-  import Panel from '../ui/Panel.svelte';
   import Records from '../ui/Records.svelte';
 
   interface Row {
@@ -61,12 +60,10 @@
   }
 </script>
 
-<Panel title={t('copies.title')}>
-  <Records answer={report} name={(row) => row.name} detail={(row) => row.detail}>
-    {#snippet actions({ label, bad })}<span class:bad>{label}</span>{/snippet}
-  </Records>
-  <button class="button" onclick={countAgain}>{t('copies.again')}</button>
-</Panel>
+<Records answer={report} name={(row) => row.name} detail={(row) => row.detail}>
+  {#snippet actions({ label, bad })}<span class:bad>{label}</span>{/snippet}
+</Records>
+<div><button class="button small" onclick={countAgain}>{t('copies.again')}</button></div>
 
 <style>
   .bad {

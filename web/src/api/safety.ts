@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// What the safety page shows and does.
+import { ApiError, get, request } from './client';
+import type { ResponseOf, Schemas } from './types';
+
+export type Finding = Schemas['Finding'];
+export type NodeCard = Schemas['NodeCard'];
+export type FolderCard = Schemas['FolderCard'];
+export type FolderStatus = Schemas['Folder'];
+export type FolderChanges = Schemas['FolderChanges'];
+export type AlbumFiles = Schemas['FilesByAlbum']['albums'][number];
+export type SongSet = Schemas['SongSet'];
+export type LibraryHealth = Schemas['Health'];
+export type NodeHealth = LibraryHealth['nodes'][number];
+/** An older node gives only findings. */
+export type Safety = Omit<Schemas['Safety'], 'verdict'> & Partial<Pick<Schemas['Safety'], 'verdict'>>;
+
+/** Keeps a request with long paths small, and its response within the worker's timeout. */
+const acceptBatch = 100;
+
+export async function safety(): Promise<Safety> {
+  try {
+    return await get<Safety>('/safety');
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.status !== 404) throw error;
+    return { ...(await get<Schemas['Findings']>('/doctor')), nodes: [], folders: [] };
+  }
+}
+
+export const libraryHealth = () => get<LibraryHealth>('/health');
+export const localFolders = async () => (await get<{ folders: FolderStatus[] }>('/folders')).folders;
+export const scanFolders = () => request<unknown>('POST', '/folders/scan');
+export const folderChanges = (id: string) => get<FolderChanges>(`/folders/${id}/changes`);
+
+/** Resolves to the number of accepted files. */
+export async function acceptChanges(id: string, files: AlbumFiles['files']): Promise<number> {
+  type Accepted = ResponseOf<'/api/v1/folders/{id}/accept', 'post'>;
+  let accepted = 0;
+  for (let from = 0; from < files.length; from += acceptBatch) {
+    const paths_base32 = files.slice(from, from + acceptBatch).map((file) => file.path_base32);
+    accepted += (await request<Accepted>('POST', `/folders/${id}/accept`, { paths_base32 })).accepted;
+  }
+  return accepted;
+}

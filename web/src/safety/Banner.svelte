@@ -1,0 +1,66 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  Shows an admin the worst problem on every page, and leads to the safety page. -->
+<script lang="ts">
+  import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
+  import { t } from '../i18n/index.svelte';
+  import { serverText } from '../i18n/server';
+  import { connection } from '../library/connection.svelte';
+  import { current } from '../router.svelte';
+  import { alerts, refreshAlerts, setAlerts } from './alerts.svelte';
+
+  const refreshMs = 3 * 60_000;
+  const worst = $derived(alerts().at(0));
+
+  function refresh() {
+    if (!document.hidden && connection.reachable) void refreshAlerts();
+  }
+  // Runs again when the connection returns.
+  $effect(() => {
+    refresh();
+    const timer = setInterval(refresh, refreshMs);
+    return () => clearInterval(timer);
+  });
+  $effect(() => () => setAlerts([]));
+</script>
+
+<svelte:document onvisibilitychange={refresh} />
+
+{#if worst && current().path !== '/admin'}
+  <aside class={worst.severity} aria-label={t('safety.problems')}>
+    <TriangleAlert size={20} />
+    <p role="status">
+      <strong class="clamp">{serverText(worst.title ?? worst)}</strong>
+      {#if alerts().length > 1}<span>{t('safety.banner.more', { n: alerts().length - 1 })}</span>{/if}
+      <a href="admin">{t('safety.banner.open')}</a>
+    </p>
+  </aside>
+{/if}
+
+<style>
+  aside {
+    --tone: var(--warn);
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    gap: 10px;
+    margin: 4px var(--gutter) 12px;
+    padding: 10px 16px;
+    border-radius: var(--radius);
+    background: color-mix(in srgb, var(--tone) 10%, var(--surface));
+    box-shadow: inset 0 0 0 1px color-mix(in srgb, var(--tone) 45%, transparent);
+    color: var(--tone);
+  }
+  .error {
+    --tone: var(--danger);
+  }
+  p {
+    display: flex;
+    flex-wrap: wrap;
+    column-gap: 12px;
+    color: var(--text);
+    overflow-wrap: anywhere;
+  }
+  a {
+    text-decoration: underline;
+    text-underline-offset: 0.2em;
+  }
+</style>

@@ -1,0 +1,46 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  The findings that are not ok: those with an alert, those that are being watched, and the minor ones. -->
+<script lang="ts">
+  import BellOff from '@lucide/svelte/icons/bell-off';
+  import type { Safety } from '../api/safety';
+  import { t } from '../i18n/index.svelte';
+  import { serverText } from '../i18n/server';
+  import Problem from './Problem.svelte';
+
+  let { report }: { report: Safety } = $props();
+
+  const problems = $derived(
+    report.findings
+      .filter(({ severity }) => severity !== 'ok')
+      .sort((a, b) => Number(!!b.alert) - Number(!!a.alert) || Number(!!b.title) - Number(!!a.title)),
+  );
+  const node = $derived(report.nodes.find(({ self }) => self)?.name ?? '');
+  const hint = $derived(report.findings.find(({ message_id }) => message_id === 'notify_not_configured'));
+</script>
+
+{#if problems.length > 0}
+  <ul aria-label={t('safety.problems')}>
+    {#each problems as finding, index (index)}
+      <!-- An older node gives no problem a title. -->
+      <Problem {finding} {node} minor={!finding.title && !!report.verdict} />
+    {/each}
+  </ul>
+{/if}
+{#if hint}<p class="muted"><BellOff size={18} /> {serverText(hint)}</p>{/if}
+
+<style>
+  ul {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+    margin-top: clamp(14px, 3vh, 24px);
+  }
+  p {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    gap: 10px;
+    margin-top: 16px;
+    font-size: 14px;
+    overflow-wrap: anywhere;
+  }
+</style>
