@@ -549,6 +549,7 @@ export const messages = {
   'safety.since': 'Since {time}',
   'safety.watched': 'No alert yet',
   'safety.minor': 'Minor problem',
+  'safety.minor.count': { one: '{n} minor problem', other: '{n} minor problems' },
   'safety.risk': 'At risk:',
   'safety.run': 'Run this on the host of {node}',
   'safety.passed': { one: '{n} check passed', other: '{n} checks passed' },

@@ -546,6 +546,7 @@ export const messages: Messages = {
   'safety.since': 'Desde el {time}',
   'safety.watched': 'Aún sin alerta',
   'safety.minor': 'Problema menor',
+  'safety.minor.count': { one: '{n} problema menor', other: '{n} problemas menores' },
   'safety.risk': 'En riesgo:',
   'safety.run': 'Ejecuta esto en el equipo de {node}',
   'safety.passed': { one: '{n} comprobación superada', other: '{n} comprobaciones superadas' },
