@@ -67,8 +67,10 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   for (const name of ['node1', 'node2', 'node3']) await row(name).getByText('Online').waitFor();
   await page.getByText(/^(node[123](, )?){3}$/).waitFor();
   await page.getByRole('link', { name: 'Admin' }).click();
-  await page.getByRole('region', { name: 'Health checks' }).getByText('Disk space').first().waitFor();
-  await page.getByRole('region', { name: 'Song copies' }).getByText('only here').first().waitFor();
+  await page.getByText(/\d+ checks passed/).click();
+  await page.getByRole('group', { name: 'checks passed' }).getByText('Disk space').first().waitFor();
+  await page.getByText('Song copies').click();
+  await page.getByRole('group', { name: 'Song copies' }).getByText('only here').first().waitFor();
   await page.getByRole('button', { name: 'Invite a node' }).click();
   await page.getByRole('textbox', { name: 'Your friend’s user name' }).fill('bob');
   await page.getByRole('button', { name: 'Create invitation' }).click();
@@ -83,6 +85,7 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   await row('node4').getByText('Online').waitFor();
   expect(complaints()).toEqual([]);
   await page.getByRole('link', { name: 'Admin' }).click();
+  await page.getByRole('navigation', { name: 'Admin' }).getByRole('link', { name: 'Settings' }).click();
   await page.getByRole('button', { name: 'Set up a domain' }).click();
   await page.getByLabel('Domain name').fill('not a name'); // refused before any outside service is asked
   await page.getByLabel('Token').fill('token');

@@ -330,12 +330,15 @@ it.each([
     'settings',
     'account',
     'admin',
+    'admin/users',
+    'admin/trash',
+    'admin/settings',
     'certificate',
     'nowhere',
   ];
   for (const path of paths) {
     await page.goto(`${node.url}/${path}`);
-    await inspect(page, `page_${path.split('?')[0] || 'home'}`);
+    await inspect(page, `page_${path.split('?')[0].replace('/', '_') || 'home'}`);
   }
   await context.close();
 });

@@ -308,6 +308,7 @@ it('fits the table of nodes on a phone', async () => {
 it('fits the folder and domain panels on a phone, and scrolls to the error of a dialog', async () => {
   const kinds = ['exact', 'pending', 'other_rip', 'not_covered', 'unknown', 'deleted', 'missing'];
   const folder = {
+    id: 'f',
     path: '/media/usb/Music',
     state: 'scanning',
     scan: { files: 104_233, files_done: 52_011 },
@@ -316,6 +317,9 @@ it('fits the folder and domain panels on a phone, and scrolls to the error of a 
     warnings: [],
   };
   const setup = { running: false, steps: [], error: { detail: 'urn:ietf:params:acme:error:'.repeat(3) } };
+  const card = { id: folder.id, path: folder.path, node: 'attic', owner: 'admin', local: true, online: true };
+  const safety = { verdict: { state: 'copying', detail: 'Copying.' }, findings: [], nodes: [], folders: [card] };
+  await small.route('**/api/v1/safety', (route) => route.fulfill({ json: safety }));
   await small.route('**/api/v1/folders', (route) => route.fulfill({ json: { folders: [folder] } }));
   await small.route('**/api/v1/domain', (route) =>
     route.request().method() === 'GET'
@@ -323,11 +327,15 @@ it('fits the folder and domain panels on a phone, and scrolls to the error of a 
       : route.fulfill({ status: 409, json: { code: 'conflict', detail: setup.error.detail.repeat(2) } }),
   );
   await small.goto(`${node.url}/admin`);
-  await small.getByText(setup.error.detail).waitFor();
-  await small.getByText(folder.path).waitFor();
-  await inspect(small, 'admin_panels');
+  await small.getByText('Escaneando').waitFor();
+  await small.getByText('Detalles').click();
+  await small.getByText('Borrados, sin copia: 1').waitFor();
+  await inspect(small, 'admin_folder');
   await expect.poll(async () => (await small.getByText(folder.path).boundingBox())?.width).toBeGreaterThan(200);
 
+  await small.goto(`${node.url}/admin/settings`);
+  await small.getByText(setup.error.detail).waitFor();
+  await inspect(small, 'admin_panels');
   await button(small, 'Configurar un dominio').click();
   const dialog = small.getByRole('dialog');
   await dialog.getByLabel('Nombre de dominio').fill('attic.invalid');
@@ -349,6 +357,7 @@ it('shows the whole title of a lost song, and says what no copy means', async ()
   };
   await small.route('**/api/v1/health', (route) => route.fulfill({ json }));
   await small.goto(`${node.url}/admin`);
+  await small.getByText('Copias de las canciones').click();
   await small.getByRole('listitem').filter({ hasText: '0 copias' }).getByText('No se puede reproducir').waitFor();
   const title = small.getByRole('main').getByText(long);
   expect(

@@ -69,6 +69,7 @@ const logIn = (user: string, secret: string) =>
 
 it('an invitation lets a friend choose a name and a password, once', async () => {
   await admin.getByRole('link', { name: 'Admin' }).click();
+  await admin.getByRole('link', { name: 'Users' }).click();
   await button(admin, 'Invite a friend').click();
   await button(admin, 'Create invitation').click();
   const link = await admin.getByRole('textbox', { name: 'Invitation link' }).inputValue();
@@ -345,7 +346,7 @@ it('signs out the other devices', async () => {
 
 it('lets the admin revoke an invitation, and reset, disable and delete an account', async () => {
   await node.api('/users', { method: 'POST', body: JSON.stringify({ user: 'guest', password }) });
-  await admin.goto(`${node.url}/admin`);
+  await admin.goto(`${node.url}/admin/users`);
   await button(admin, 'Invite a friend').click();
   await button(admin, 'Create invitation').click();
   await admin.getByRole('textbox', { name: 'Invitation link' }).waitFor();
@@ -367,7 +368,7 @@ it('lets the admin revoke an invitation, and reset, disable and delete an accoun
 });
 
 it('gives the friend the Upload tab when the admin changes the role', async () => {
-  await admin.goto(`${node.url}/admin`);
+  await admin.goto(`${node.url}/admin/users`);
   await button(admin, 'More options for ana').click();
   await admin.getByRole('menuitemradio', { name: 'Uploader' }).click();
   await admin.getByRole('listitem').filter({ hasText: 'ana' }).getByText('Uploader').first().waitFor();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// A library folder on the admin page, and a song whose file is gone.
+// A library folder on the safety page, and a song whose file is gone.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,8 +28,9 @@ it('shows the status of a folder, rescans it and marks a missing song', async ()
   const { page, complaints } = await visitor(browser, laptop);
   await signIn(page, node);
   await page.goto(`${node.url}/admin`);
+  await page.getByRole('article').getByText('Details').click();
   await page.getByText('Not backed up yet: 2').waitFor();
-  await page.getByText('Backup stuck').waitFor();
+  await page.getByRole('article').getByText('No backup', { exact: true }).waitFor();
 
   rmSync(join(music, 'Gone.flac'));
   await page.getByRole('button', { name: 'Scan now' }).click();

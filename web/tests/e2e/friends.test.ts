@@ -124,7 +124,7 @@ it('finds, sorts and filters a playlist, and undoes its clearing and its deletio
 
 it('lets an admin revoke the link of a friend', async () => {
   await asFriend('POST', '/shares', { items: [{ type: 'album', id: songs.Anvil.album_id }], expires: null });
-  await page.goto(`${node.url}/admin`);
+  await page.goto(`${node.url}/admin/settings`);
   for (const name of ['Revoke “Iron”', 'Revoke']) await button(name).click();
   await page.getByText('Nobody has a public link').waitFor();
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// The trash on the admin page.
+// The trash among the admin pages.
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Browser } from 'playwright-core';
 
@@ -29,7 +29,7 @@ it('restores a song from the trash, and empties only what it showed', async () =
   const wanted = await removedSong('<b>Wanted</b>', 300);
   await removedSong('Unwanted', 400);
   const { page, complaints } = await visitor(browser, laptop);
-  await signIn(page, node, '/admin');
+  await signIn(page, node, '/admin/trash');
   const panel = page.getByRole('region', { name: 'Trash' });
   expect(await panel.locator('li', { hasText: 'Unwanted' }).innerText()).toMatch(
     /Song removed by admin · 88.2 kB · Kept until \w+/,
@@ -82,7 +82,7 @@ it.each([
   await page.route('**/api/v1/trash?*', (route) =>
     route.fulfill({ json: { items, next: null, partial: false, paused } }),
   );
-  await signIn(page, node, '/admin');
+  await signIn(page, node, '/admin/trash');
   const panel = page.getByRole('region', { name: title });
   await panel.getByText('Upgrade attic.').waitFor();
   expect(await panel.getByRole('button', { name: empty }).isDisabled()).toBe(true);
