@@ -5,6 +5,7 @@ import os
 import shutil
 from pathlib import Path
 
+from disks import problems
 from fixtures import mp3
 from kadenza import wait_until
 from test_folders import files, folder, write_album
@@ -80,3 +81,13 @@ def test_a_watched_folder_is_scanned_at_three_in_the_morning(new_node, tmp_path)
         return wait_until(lambda: node.search(f"After {seconds}")["songs"], "the change is found", seconds + 60)
 
     assert any(map(is_scanned_when_due, (8, 60)))
+
+
+def test_a_corrupt_copy_is_no_error_once_it_is_deleted(new_node, next_tune):
+    node = new_node("--scrub-every", "1s")
+    song = node.stored(next_tune())
+    corrupt(node.blobs()[song["audio_hash"]])
+    wait_until(lambda: "corrupt_songs_unrepaired" in problems(node), "the scrub finds it")
+    assert node.request("DELETE", f"/songs/{song['id']}").ok
+    node.cli_json("trash", "empty", "--yes")
+    wait_until(lambda: not problems(node), "the error ends", 120)

@@ -65,12 +65,12 @@ core::Task<void> Mender::mend(core::SongId id) {
   }
   const auto mended = co_await fetcher_.mend(id, offered);
   if (mended) {
-    book_.write([](auto& state) { ++state.healed; });
     core::log::info("song {} was repaired", id.text());
   } else if (mended.error().code != core::Errc::kNotFound) {
     core::log::warn("song {} cannot be repaired yet: {}", id.text(), mended.error().detail);
     co_return;
   }
+  book_.write([](auto& state) { ++state.healed; });  // also if the copy has been deleted meanwhile
   const std::lock_guard lock(mutex_);
   pending_.erase(id);
 }

@@ -33,7 +33,8 @@ using Bytes = std::vector<std::uint8_t>;
 /// The window keeps reads far shorter than this on any working link.
 constexpr auto kReadTimeout = std::chrono::seconds(30);
 constexpr std::uint64_t kLocalReadBytes = 16 * core::kChunkBytes;
-/// Deltas are not pipelined, so they end after this much without a match, beyond what the file has grown by.
+/// Deltas are not pipelined, so they end after this much without a match, beyond a new cover and what the
+/// file has grown by.
 constexpr std::uint64_t kUnmatchedBytesMax = 4U << 20U;
 /// The first read of a cover is for its size.
 constexpr std::uint64_t kCoverProbeBytes = 512;
@@ -145,7 +146,8 @@ struct Puller::Patched {
 
 core::Task<Result<void>> Puller::patch_from(kademlia::Contact source, const core::SongRecord& basis) {
   const auto size = record_.song.size;
-  const auto unmatched_max = kUnmatchedBytesMax + size - std::min(size, basis.song.size);
+  const std::uint64_t new_cover = record_.song.cover != basis.song.cover ? transfer::kCoverBytesMax : 0;
+  const auto unmatched_max = kUnmatchedBytesMax + new_cover + size - std::min(size, basis.song.size);
   std::uint64_t unmatched = 0, length = transfer::kSegmentBytesMax;
   Bytes unverified;
   while (transfer_.verified < size && unmatched <= unmatched_max) {

@@ -11,6 +11,14 @@
 
 namespace kadenza::distributed::replication {
 
+namespace {
+
+/// A large file may need several nights of a source that sends only during some hours.
+constexpr std::uint64_t kLargeTransferBytes = 8U << 20U;
+constexpr auto kLargeTransferRetention = std::chrono::hours(26);
+
+}  // namespace
+
 struct Transfers::State {
   std::mutex mutex;  // guards all below
   std::vector<std::weak_ptr<Transfer>> all;
@@ -41,6 +49,8 @@ std::shared_ptr<Transfer> Transfers::begin(const core::Digest& audio) {
 
 void Transfers::suspend(std::shared_ptr<Transfer> transfer, const boost::asio::any_io_executor& executor) {
   if (!transfer->writable || transfer->verified == 0) return;
+  const core::Duration retention =
+      transfer->verified < kLargeTransferBytes ? core::Duration(kRetention) : kLargeTransferRetention;
   std::uint64_t key = 0;
   {
     const std::lock_guard lock(state_->mutex);
@@ -54,7 +64,18 @@ void Transfers::suspend(std::shared_ptr<Transfer> transfer, const boost::asio::a
     const std::lock_guard lock(state->mutex);
     state->suspended.erase(key);
   };
-  core::spawn(executor, timers_.sleep_until(clock_.now() + kRetention), std::move(expire));
+  // In steps, so that the timers of transfers that were resumed do not pile up.
+  auto wait = [&timers = timers_, weak = std::weak_ptr(state_), key, began = clock_.now(),
+               retention]() -> core::Task<void> {
+    for (core::Duration waited = kRetention; waited <= retention; waited += kRetention) {
+      co_await timers.sleep_until(began + waited);
+      const auto state = weak.lock();
+      if (!state) co_return;
+      const std::lock_guard lock(state->mutex);
+      if (!state->suspended.contains(key)) co_return;
+    }
+  };
+  core::spawn(executor, std::move(wait), std::move(expire));
 }
 
 bool Transfers::discard_suspended() {

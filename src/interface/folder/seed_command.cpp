@@ -81,8 +81,14 @@ class Seeding {
     }
     const auto answer = pass_to_node(data_, "seed.file", file.get());
     if (!answer) {
-      if (answer.error().code == core::Errc::kNoSpace || !ask_node(data_, "members", {}))
-        return std::unexpected(answer.error());
+      if (answer.error().code == core::Errc::kNoSpace) {
+        return core::fail(
+            core::Errc::kNoSpace,
+            trf("Files taken until this node was full: {} ({}). Free some space or raise --capacity, "
+                "and run this again. The node says: {}",
+                files_taken_, format_bytes(static_cast<double>(bytes_taken_)), describe(answer.error())));
+      }
+      if (!ask_node(data_, "members", {})) return std::unexpected(answer.error());
       note_failure(path, describe(answer.error()));
     } else if (core::json_flag(*answer, "taken")) {
       ++files_taken_;

@@ -135,6 +135,19 @@ TEST_F(SlowLinkTest, ARepairCopyResumesAndHasNoTotalTimeLimit) {
   EXPECT_LT(sent(), 1.03 * 2 * kSongBytes);
 }
 
+TEST_F(SlowLinkTest, ALargeCopyResumesTheNextNight) {
+  constexpr std::size_t kLargeBytes = 12'000'000;
+  const auto record = only_copy(kLargeBytes);
+  const auto interrupted = copy(record);
+  while (sent() < 10'000'000) world_.engine.run_for(1s);
+  world_.crash(0);
+  ASSERT_FALSE(world_.finish(interrupted));
+  world_.engine.run_for(20h);
+  world_.start(0);
+  ASSERT_TRUE(world_.finish(copy(record)));
+  EXPECT_LT(sent(), 1.1 * kLargeBytes);
+}
+
 TEST_F(SlowLinkTest, ALargeCoverIsCopiedInPieces) {
   const auto record = only_copy(kSongBytes, std::string(3'000'000, 'c'));
   ASSERT_TRUE(world_.finish(copy(record)));
