@@ -122,6 +122,19 @@ def test_a_full_friend_keeps_each_old_version_until_he_has_its_retag(world):
 
 
 @pytest.mark.timeout(600)
+def test_a_consent_ends_when_the_folder_is_removed(world):
+    ana, _ = world.join(), world.join()
+    back_up(ana, album("Tides", 100))
+    control(ana, "uplink", paused=True)
+    scan(ana, album("Tides", 100, genre="Folk"))
+    command(ana, "folder", "drop-old-tags", "--yes")
+    assert is_dropping(ana)
+    command(ana, "folder", "remove", ana.disk.id)
+    command(ana, "folder", "add", ana.disk.root)
+    assert not is_dropping(ana)
+
+
+@pytest.mark.timeout(600)
 def test_a_consent_that_waits_for_a_node_covers_no_later_retag(world):
     ana, ben, cleo = world.join(), world.join(), world.join()
     back_up(ana, album("Tides", 100))

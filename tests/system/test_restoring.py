@@ -4,6 +4,8 @@ import contextlib
 import os
 import shutil
 import subprocess
+import tempfile
+from pathlib import Path
 
 import pytest
 from cluster import Cluster, invite
@@ -292,3 +294,103 @@ def test_a_friend_who_has_left_gives_up_her_songs_in_one_step(world, forgotten):
     world.pass_days(31)
     wait_for_none(lambda: set(hashes(hers)) & set(bob.blobs()), "her music is freed")
     assert set(hashes(uploaded)) <= set(bob.blobs())
+
+
+def test_a_successors_restore_waits_for_a_node_that_may_have_newer_files(world):
+    bob, carl, ana = world.join(), world.join(), world.join()
+    back_up(ana, album("Early", 0))
+    wait_backed_up(ana)
+    wait_until(lambda: len(bob.blobs()) == 3, "Bob has the first album")
+    world.stop(bob)
+    back_up(ana, album("Late", 10))
+    before = tree(ana.disk.root)
+    world.stop(carl)
+    world.stop(ana, kill=True)
+    ana.disk.die()
+    shutil.rmtree(ana.data)
+    world.start(bob)
+    del ana.id
+    world._enrol(ana, invite(bob, "--replace", ana.name, "--yes"))
+    restores = ana.data / "folders/restores.json"
+    wait_until(lambda: restores.exists() and "inherited" in restores.read_text(), "it inherits the folder")
+    ana.disk.root.mkdir()
+    control(ana, "restore.begin", folder=ana.disk.id, to=str(ana.disk.root), take_over=True)
+    for path, content in album("Early", 0).items():  # as the command does, after a minute's wait for Carl
+        ana.disk.write(path, content)
+    [left] = control(ana, "restore.finish", folder=ana.disk.id, settled=True)["restores"]
+    assert f"{carl.name} may have newer files" in left["detail"] and "restoring" in causes(ana)
+    world.start(carl)
+    world.connect()
+    wait_for_none(lambda: said(ana, "folder", "restore") and tree(ana.disk.root) != before, "the rest is restored")
+    wait_for_none(lambda: not command(ana, "folder", "restore"), "the restore ends")
+    wait_restored(ana)
+
+
+def test_restoring_one_album_leaves_the_rest_of_a_live_folder_to_its_scans(world):
+    _, ana = world.join(), world.join()
+    root = ana.disk.root
+    back_up(ana, album("Tides", 0) | album("Gone", 10) | album("Kept", 20) | {"Tides/cover.jpg": b"a picture"})
+    (root / "Tides/folder.jpg").symlink_to("cover.jpg")
+    back_up(ana, {})
+    (root / "Tides/1.mp3").unlink()
+    control(ana, "restore.begin", folder=ana.disk.id, to=str(root), partial=True)  # before a scan misses the next
+    shutil.rmtree(root / "Gone")
+    report = folder(ana, "restore", root / "Tides")
+    assert (report["restored"], report["failed"]) == (1, 0) and "unfinished" not in report
+    retagged = album("Kept", 20, genre="Folk")
+    scan(ana, retagged)
+    wait_until(lambda: set(hashes(retagged)) <= world.stored(), "a retag is backed up")
+
+
+def test_restoring_one_album_does_not_settle_another_ones_conflict(world):
+    _, ana = world.join(), world.join()
+    back_up(ana, album("Tides", 0, genre="Folk") | album("Other", 10))
+    world.replace_data(ana, as_successor=True)
+    ana.disk.write("Tides/1.mp3", album("Tides", 0)["Tides/1.mp3"])
+    assert "not restored yet" in folder(ana, "remove", ana.disk.id, "--forget", expect=1)["error"]["detail"]
+    assert folder(ana, "restore", "--yes", expect=1)["conflicts"] == 1
+    folder(ana, "restore", ana.disk.root / "Other")
+    assert "restoring" in causes(ana)
+
+
+def test_a_copy_of_a_running_nodes_folder_is_not_offered_for_takeover(world, tmp_path):
+    bob, ana = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    printed = said(bob, "folder", "restore", ana.disk.id, "--to", tmp_path / "Copy")
+    assert "3 restored" in printed and "folder add" not in printed
+
+
+@pytest.mark.parametrize("friend, is_hers", [("ana", True), ("carl", False)])
+def test_a_removed_nodes_folder_is_recognised_by_its_owner_and_not_by_the_nodes_name(new_node, tmp_path, friend,
+                                                                                     is_hers):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    bob = cluster.add()
+    ana = cluster.add(token=invite(bob, "--friend", "ana"))
+    write_album(music, "One", 0)
+    folder_id = add(ana, music)
+    wait_backed_up(ana)
+    ana.kill()
+    command(bob, "cluster", "remove", ana.name, "--yes")
+    new = cluster.add(token=invite(bob, "--friend", friend), start=False)
+    if not is_hers:
+        new.options[new.options.index("--name") + 1] = ana.name
+    new.start()
+    wait_until(lambda: folder(new, "list")["others"], "it knows the old folder")
+    assert (add(new, music.rename(tmp_path / "Moved")) == folder_id) == is_hers
+
+
+def test_nothing_is_restored_into_an_empty_mount_point(new_node):
+    if not os.access("/mnt", os.W_OK) or os.path.ismount("/mnt"):
+        pytest.skip("needs root, and /mnt on the system disk")
+    node, mount_point = new_node(standalone=True), Path(tempfile.mkdtemp(dir="/mnt"))
+    try:
+        song = write_album(mount_point / "Music", "One", 0, 1)[0]
+        node.stored(song)
+        add(node, mount_point / "Music")
+        shutil.rmtree(mount_point / "Music")
+        assert "no disk is mounted" in folder(node, "restore", expect=1)["error"]["detail"]
+        assert not os.listdir(mount_point)
+        folder(node, "restore", "--to", mount_point / "Music")
+        assert song.exists()
+    finally:
+        shutil.rmtree(mount_point)

@@ -87,6 +87,18 @@ bool share_a_disk(const std::filesystem::path& one, const std::filesystem::path&
          first.st_dev == second.st_dev;
 }
 
+bool is_missing_or_empty(const std::filesystem::path& directory) {
+  std::error_code missing;
+  return std::filesystem::is_empty(directory, missing) || missing;
+}
+
+std::filesystem::path nearest_directory(std::filesystem::path place) {
+  std::error_code ignored;
+  while (place.has_relative_path() && !std::filesystem::is_directory(place, ignored))
+    place = place.parent_path();
+  return place;
+}
+
 /// The entry of this folder among the `restores` of an answer, or null.
 const boost::json::value& restore_in(const boost::json::value& answer, const std::string& id) {
   for (const auto& restore : list_of(answer, "restores")) {
@@ -135,7 +147,17 @@ class FolderRestore {
     KADENZA_TRY_VOID(check_not_empty(backup));
     const auto absent = absent_of(backup);
     if (absent.files == 0) KADENZA_TRY_VOID(check_namesakes());
+    if (!options_.dry_run) KADENZA_TRY_VOID(check_mounted());
+    const auto is_deleted = [](const boost::json::value& entry) { return core::json_flag(entry, "deleted"); };
+    if (const auto deleted = std::ranges::count_if(backup.files, is_deleted);
+        deleted > 0 && is_whole_folder() && !options_.json)
+      console_.out
+          << trf("Files that had been deleted, and are included: {}. --skip-deleted leaves them out.",
+                 deleted)
+          << '\n';
     if (!options_.dry_run) KADENZA_TRY_VOID(check_space(absent));
+    begin_["partial"] = !is_whole_folder();
+    begin_["empty"] = is_missing_or_empty(to_);
     KADENZA_TRY(const auto target, RestoreTarget::open(to_, !options_.dry_run));
     RestoreReporter reporter(options_, absent.bytes);
     const bool is_tracked = is_known_to_node();
@@ -152,7 +174,7 @@ class FolderRestore {
     auto ran = restore_entries(options_, target, backup, report_entry, console_);
     // So that status no longer shows a running restore.
     if (!ran && is_tracked && is_whole_folder())
-      (void)ask_node(options_.data, "restore.finish", {{"folder", options_.folder}});
+      (void)ask_node(options_.data, "restore.finish", {{"folder", options_.folder}, {"partial", true}});
     KADENZA_TRY(auto report, std::move(ran));
     report["id"] = options_.folder;
     report["to"] = valid_utf8(to_);
@@ -164,6 +186,7 @@ class FolderRestore {
                   ask_node(options_.data, "restore.finish",
                            {{"folder", options_.folder},
                             {"conflicts", options_.at ? 0 : core::json_number(report, "conflicts")},
+                            {"partial", !is_whole_folder()},
                             {"settled", !core::json_flag(report, "retry")}}));
       if (const auto& left = restore_in(state, options_.folder); reads_it_ && !left.is_null())
         report["unfinished"] = left;
@@ -185,6 +208,10 @@ class FolderRestore {
                  printable(to_))
           << '\n';
     } else if (!core::json_flag(folder_, "local")) {
+      // Adding it would take the folder from its node, and make this copy its current state.
+      const auto plan = ask_node(options_.data, "restore.plan", {{"folder", options_.folder}});
+      const bool is_empty = core::json_number(report, "restored") + core::json_number(report, "present") == 0;
+      if (options_.at || is_empty || (plan && !core::json_flag(*plan, "lost"))) return;
       const auto is_there = [this](const auto& own) { return core::json_text(own, "path") == to_; };
       const bool is_taken = is_lost_ && std::ranges::any_of(list_of(restorable_, "folders"), is_there);
       out << trf("To read it in place on this node, run: {}",
@@ -291,11 +318,24 @@ class FolderRestore {
     return absent;
   }
 
+  /// Files written into an empty mount point would fill the system disk, and be hidden by the next mount.
+  core::Result<void> check_mounted() const {
+    if (!options_.to.empty() || !is_missing_or_empty(root_)) return {};
+    for (const std::string mounts : {"/media/", "/mnt/", "/run/media/"}) {
+      const std::filesystem::path above = std::filesystem::path(mounts).parent_path().parent_path();
+      if (!root_.starts_with(mounts) || !share_a_disk(nearest_directory(root_), above)) continue;
+      return core::fail(
+          core::Errc::kConflict,
+          trf("Nothing was restored, because no disk is mounted at {}. Mount it. To write to the "
+              "system disk, give this path with --to.",
+              printable(root_)));
+    }
+    return {};
+  }
+
   core::Result<void> check_space(const Absent& absent) const {
     std::error_code error;
-    auto place = std::filesystem::path(to_) / options_.within;
-    while (place.has_relative_path() && !std::filesystem::is_directory(place, error))
-      place = place.parent_path();
+    const auto place = nearest_directory(std::filesystem::path(to_) / options_.within);
     const auto space = std::filesystem::space(place, error);
     if (error || space.capacity == 0) return {};  // some network file systems do not tell
     const auto spare =
@@ -304,11 +344,12 @@ class FolderRestore {
         std::min(absent.bytes, absent.bytes - spare + RestoreReporter::batch_bytes(absent.bytes));
     const auto needed = reads_it_ ? in_place : absent.bytes;
     if (needed <= space.available) return {};
-    auto text =
-        trf("Nothing was restored: the files need {}, and {} are free in {}. Mount the music disk, free some "
-            "space, choose another disk with --to, or name one directory at a time.",
-            format_bytes(static_cast<double>(needed)), format_bytes(static_cast<double>(space.available)),
-            printable(place.string()));
+    auto text = trf(
+        "Nothing was restored: the files need {}, and {} are free in {}. Mount the music disk, free some "
+        "space, or choose another disk with --to. If this node stores copies of them, name one directory at "
+        "a time, and run “kadenza folder scan --release-copies” after each.",
+        format_bytes(static_cast<double>(needed)), format_bytes(static_cast<double>(space.available)),
+        printable(place.string()));
     if (is_lost_ && in_place <= space.available)
       text.append(" ").append(
           tr("With --yes they fit, because the node then reads them in place of its own copies."));
@@ -336,10 +377,14 @@ ExitCode cancel_folder_restore(const RestoreOptions& options, const boost::json:
   }
   const auto answer = ask_node(options.data, "restore.cancel", {{"folder", id}});
   if (!answer) return failed(console, answer.error(), options.json);
-  console.out << (options.json ? boost::json::serialize(*answer)
-                               : tr("The restore is cancelled, and the backup is unchanged. Keep the old "
-                                    "disk if “kadenza folder status” shows files without a copy."))
-              << '\n';
+  console.out
+      << (options.json
+              ? boost::json::serialize(*answer)
+              : tr("The restore is cancelled. Absent files stay in the backup. Those that differ from it "
+                   "become "
+                   "the current versions, and the backed-up ones are kept for at least 30 days. Keep the old "
+                   "disk if “kadenza folder status” shows files without a copy."))
+      << '\n';
   return ExitCode::kOk;
 }
 

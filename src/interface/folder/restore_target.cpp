@@ -147,7 +147,18 @@ core::Result<core::UniqueFd> RestoreTarget::parent_of(std::string_view path, boo
 }
 
 core::Result<RestoreTarget::State> RestoreTarget::state_of(const RestoredFile& file) const {
-  KADENZA_TRY(const auto directory, parent_of(file.path, false));
+  // A link is backed up as the file that it leads to. Nothing is written through one, but it may be right.
+  const auto is_reached_by_link = [&] {
+    struct stat linked {};
+    if (!root_ || ::fstatat(root_.get(), file.path.c_str(), &linked, 0) != 0 || !S_ISREG(linked.st_mode) ||
+        static_cast<std::uint64_t>(linked.st_size) != file.size)
+      return false;
+    const core::UniqueFd opened(::openat(root_.get(), file.path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+    return opened && has_hash(opened.get(), file.hash);
+  };
+  auto parent = parent_of(file.path, false);
+  if (!parent && stays_inside(file.path) && is_reached_by_link()) return State::kSame;
+  KADENZA_TRY(const auto directory, std::move(parent));
   if (!directory) return State::kAbsent;
   const std::string name(rules::ingest::name_of(file.path));
   struct stat status {};
@@ -155,6 +166,7 @@ core::Result<RestoreTarget::State> RestoreTarget::state_of(const RestoredFile& f
     if (errno == ENOENT) return State::kAbsent;
     return failure(file.path, errno);
   }
+  if (S_ISLNK(status.st_mode) && is_reached_by_link()) return State::kSame;
   if (!S_ISREG(status.st_mode) || static_cast<std::uint64_t>(status.st_size) != file.size)
     return State::kDifferent;
   const core::UniqueFd existing(

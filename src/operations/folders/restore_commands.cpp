@@ -68,7 +68,9 @@ RestoreAnswer begin_restore(FolderService& service, boost::json::object params) 
                  .visible = true,
                  .for_restore = true};
   }
-  KADENZA_CO_TRY_VOID(co_await service.restores().begin(id, to, std::move(take_over)));
+  const services::folders::RestoreScope scope{core::json_flag(params, "partial"),
+                                              core::json_flag(params, "empty")};
+  KADENZA_CO_TRY_VOID(co_await service.restores().begin(id, to, std::move(take_over), scope));
   co_return with_restores(service);
 }
 
@@ -87,7 +89,8 @@ RestoreAnswer advance_restore(FolderService& service, boost::json::object params
 RestoreAnswer finish_restore(FolderService& service, boost::json::object params) {
   const bool settled = core::json_flag(params, "settled");
   KADENZA_CO_TRY_VOID(co_await service.restores().finish(core::json_text(params, "folder"), settled,
-                                                         core::json_number(params, "conflicts")));
+                                                         core::json_number(params, "conflicts"),
+                                                         core::json_flag(params, "partial")));
   co_return with_restores(service);
 }
 

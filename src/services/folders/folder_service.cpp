@@ -61,6 +61,10 @@ std::string real_path(const std::string& path) {
 }
 
 std::unexpected<core::Error> unknown_folder(const std::string& selector) {
+  if (selector.empty())
+    return core::fail(
+        Errc::kNotFound,
+        core::message("folder_none", "There is no such library folder. See “kadenza folder list”."));
   return core::fail(Errc::kNotFound,
                     core::message("folder_unknown",
                                   "There is no library folder “{}”. See “kadenza folder list”.", selector));
@@ -484,7 +488,10 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::reconfigure(FolderSettings 
 /// references the files again.
 Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   FolderState& state = folder->state();
+  // Or it would cover the retags that are found when the folder is added again.
+  const auto withdrawn = co_await folder->old_tags().set_consent(false);
   co_await folder->stop();
+  KADENZA_CO_TRY_VOID(withdrawn);
   auto clear = [&state] { state.cache.clear(); };
   co_await core::run_on(context_.blocking, std::move(clear));
   KADENZA_CO_TRY_VOID(co_await state.list.load());
@@ -512,8 +519,19 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
   if (!found.local && !forget) {
     co_return core::fail(
         Errc::kNotFound,
-        core::message("folder_not_local",
-                      "This node does not read {}. To delete its file list, add --forget.", selector));
+        core::message(
+            "folder_not_local",
+            "This node does not read {}. To give up its backup and delete its file list, add --forget.",
+            selector));
+  }
+  if (const Restore* restore = restores_->find(found.listed.id);
+      !found.local && restore != nullptr && restore->needs_operator()) {
+    co_return core::fail(
+        Errc::kConflict,
+        core::message("folder_forget_unrestored",
+                      "{} is not restored yet, so its backup may be its only copy. Run “kadenza folder "
+                      "restore {}”. To give it up, first run that with --cancel.",
+                      restore->path, found.listed.id));
   }
   if (!found.local && !found.list->is_complete()) co_return incomplete_list();
   // Friends often use the same path, such as /music in containers.
@@ -679,7 +697,9 @@ Task<Result<std::uint64_t>> FolderService::accept_changed(std::string selector, 
     if (held && is_original(key) && paths.contains(path_of_key(key))) shown.insert(held->audio);
   }
   OriginalFilter is_given_up = [&](const std::string& changed, const core::Digest& hash) {
-    return paths.contains(changed) && shown.contains(hash);
+    const auto* now = folder->state().list->known().find(changed);
+    return paths.contains(changed) && shown.contains(hash) &&
+           (now == nullptr || (!now->deleted && !now->suspect));
   };
   KADENZA_CO_TRY_VOID(co_await scan_now(folder));
   KADENZA_CO_TRY(const auto accepted, co_await accept_originals(folder->state(), std::move(is_given_up)));

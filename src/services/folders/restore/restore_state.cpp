@@ -46,12 +46,18 @@ core::Result<RestoresById> load_restores(const std::filesystem::path& directory)
   for (const auto& entry : core::json_items(saved, "restores")) {
     const auto* phase = std::ranges::find(Restore::kPhaseNames, core::json_text(entry, "phase"));
     if (phase == Restore::kPhaseNames.end()) continue;
+    const auto* origin = std::ranges::find(Restore::kOriginNames, core::json_text(entry, "origin"));
     restores[core::json_text(entry, "id")] = {
         .phase = static_cast<Restore::Phase>(phase - Restore::kPhaseNames.begin()),
         .path = core::json_text(entry, "path"),
         .advanced = core::WallTime(std::chrono::milliseconds(core::json_number(entry, "advanced_ms"))),
         .bytes_left = core::json_number(entry, "bytes_left"),
-        .unwritten = core::json_number(entry, "unwritten")};
+        .unwritten = core::json_number(entry, "unwritten"),
+        .origin = origin == Restore::kOriginNames.end()
+                      ? Restore::Origin::kNewDisk
+                      : static_cast<Restore::Origin>(origin - Restore::kOriginNames.begin()),
+        .conflicts = core::json_number(entry, "conflicts"),
+        .offline = core::json_text(entry, "offline")};
   }
   return restores;
 }
@@ -64,7 +70,10 @@ core::Result<void> save_restores(const std::filesystem::path& directory, const R
                        {"path", restore.path},
                        {"advanced_ms", restore.advanced.time_since_epoch().count()},
                        {"bytes_left", restore.bytes_left},
-                       {"unwritten", restore.unwritten}});
+                       {"unwritten", restore.unwritten},
+                       {"origin", Restore::kOriginNames[static_cast<std::size_t>(restore.origin)]},
+                       {"conflicts", restore.conflicts},
+                       {"offline", restore.offline}});
   }
   const boost::json::object saved{{"version", 1}, {"restores", std::move(entries)}};
   std::error_code reported_below;
@@ -79,11 +88,21 @@ core::Message describe_restore(const std::string& id, const Restore& restore, co
                          "folder restore {}”. To store its files in the data folder instead, add --cancel.",
                          id);
   }
+  if (!restore.offline.empty()) {
+    return core::message(
+        "folder_restore_nodes_offline",
+        "The restore may be incomplete, because {} may have newer files. When all nodes are "
+        "online, run “kadenza folder restore {}”, or add --cancel to take the folder as it is. "
+        "Until then, changes to its files are not backed up.",
+        restore.offline, id);
+  }
   if (restore.unwritten > 0) {
-    return core::message("folder_restore_unwritten",
-                         "The restore is incomplete. Files that the folder lacks: {}. Run “kadenza folder "
-                         "restore {}”, or add --cancel to take the folder as it is.",
-                         restore.unwritten, id);
+    return core::message(
+        "folder_restore_unwritten",
+        "The restore is incomplete. Files that the folder lacks: {}. Run “kadenza folder "
+        "restore {}”, or add --cancel to take the folder as it is. Until then, changes to its "
+        "files are not backed up.",
+        restore.unwritten, id);
   }
   const auto megabytes = (restore.bytes_left + 999'999) / 1'000'000;
   if (restore.seconds_left == 0 || now - restore.advanced > kEstimateLifetime) {

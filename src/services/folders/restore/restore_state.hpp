@@ -34,17 +34,28 @@ struct Restore {
   enum class Phase : std::uint8_t { kInherited, kCopying, kWriting, kWritten };
   static constexpr std::array<std::string_view, 4> kPhaseNames{"inherited", "copying", "writing", "written"};
 
+  /// What a restore in kWriting began with, which decides when it may end.
+  ///
+  ///     kLiveFolder   Files that differ from the backup are the owner's edits, and do not keep it open.
+  ///     kNewDisk      They do, since they may be older copies.
+  ///     kLostMachine  So does an offline node, which may be the only one with the latest file list.
+  enum class Origin : std::uint8_t { kLiveFolder, kNewDisk, kLostMachine };
+  static constexpr std::array<std::string_view, 3> kOriginNames{"live_folder", "new_disk", "lost_machine"};
+
   Phase phase = Phase::kInherited;
   std::string path = {};  ///< where the files go
   core::WallTime advanced = {};
   std::uint64_t bytes_left = 0;
   std::uint64_t seconds_left = 0;  ///< 0: unknown
   std::uint64_t unwritten = 0;     ///< the files that were absent when the last command ended
+  Origin origin = Origin::kNewDisk;
+  std::uint64_t conflicts = 0;  ///< those of `unwritten` in whose place there were other files
+  std::string offline = {};     ///< the names of the nodes that it waits for
 
   bool needs_operator() const { return phase == Phase::kInherited || phase == Phase::kWriting; }
   bool is_stalled(core::WallTime now) const { return std::chrono::abs(now - advanced) > kRestoreStallTime; }
   /// Unattended, it will not go on.
-  bool is_stuck(core::WallTime now) const { return unwritten > 0 || is_stalled(now); }
+  bool is_stuck(core::WallTime now) const { return unwritten > 0 || !offline.empty() || is_stalled(now); }
 };
 using RestoresById = std::map<std::string, Restore>;
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/blocking.hpp"
+#include "services/accounts/account_book.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/restore/restored_files.hpp"
@@ -195,9 +196,14 @@ Task<std::string> Restores::recognise(std::string path) {
   for (const ListedFolder& folder : *all) {
     const auto reader = membership_of(folder);
     // A friend who has copies of her albums must not take a removed node's folder by adding them.
-    const bool may_be_own = reader == Reader::kRemoved && folder.owner == context_.first_admin() &&
-                            (find(folder.id) != nullptr || folder.root == path);
-    if (reader != Reader::kPredecessor && !may_be_own) continue;
+    // Nor must one whose machine has the same name. Several people may share the first account.
+    const bool is_operators = folder.owner == context_.first_admin(), is_known = find(folder.id) != nullptr;
+    const bool is_personal = core::account_name_of(folder.owner) != accounts::kFirstUser;
+    const bool may_be_own =
+        reader == Reader::kPredecessor
+            ? is_known || is_operators
+            : reader == Reader::kRemoved && is_operators && (is_known || is_personal || folder.root == path);
+    if (!may_be_own) continue;
     SharedFileList list(context_, folder.id);
     (void)co_await list.load();
     const bool is_there = co_await has_listed_files(context_, list, path);
@@ -215,16 +221,48 @@ Task<Result<void>> Restores::note_takeover(FolderSettings settings, bool unfinis
   co_return Result<void>();
 }
 
-Task<Result<void>> Restores::begin(std::string id, std::string to, std::optional<AddRequest> take_over) {
+Task<Result<void>> Restores::begin_in_place(std::shared_ptr<Folder> folder, RestoreScope scope) {
+  const FolderSettings& settings = folder->state().settings;
+  std::optional restore = Restore{Restore::Phase::kWriting, settings.path, context_.clock.wall_now()};
+  if (is_writing(settings.id)) {
+    restore->origin = find(settings.id)->origin;
+    restore->conflicts = find(settings.id)->conflicts;
+  } else if (!scope.is_disk_empty && !folder->progress().problem) {
+    if (scope.is_partial) co_return Result<void>();
+    restore->origin = Restore::Origin::kLiveFolder;
+  }
+  co_return co_await store(settings.id, std::move(restore));
+}
+
+Task<std::string> Restores::offline_nodes() {
+  const std::vector<library::FileSong> nothing;
+  const std::string no_folder;
+  const auto backup = co_await context_.referenced_songs.backup(nothing, no_folder, nothing);
+  std::string names;
+  if (!backup) co_return names;
+  for (const core::NodeHealth& node : backup->nodes) {
+    if (node.status == core::NodeHealth::Status::kOffline)
+      names.append(names.empty() ? "" : ", ").append(node.name);
+  }
+  co_return names;
+}
+
+Task<Result<void>> Restores::begin(std::string id, std::string to, std::optional<AddRequest> take_over,
+                                   RestoreScope scope) {
   KADENZA_CO_TRY(const auto found, co_await service_.find(id, false));
   const auto reader = co_await reader_of(found.listed);
   const bool in_place = to == found.listed.root;
   const bool is_lost = reader == Reader::kPredecessor || reader == Reader::kRemoved ||
                        (reader == Reader::kOffline && in_place);
   if (found.local && in_place) {
-    KADENZA_CO_TRY_VOID(co_await enter(id, Restore::Phase::kWriting, to));
+    KADENZA_CO_TRY_VOID(co_await begin_in_place(found.local, scope));
   } else if (is_lost && take_over) {
     KADENZA_CO_TRY_VOID(co_await service_.add(std::move(*take_over)));
+    if (reader != Reader::kOffline && is_writing(id)) {
+      std::optional<Restore> restore = *find(id);
+      restore->origin = Restore::Origin::kLostMachine;
+      KADENZA_CO_TRY_VOID(co_await store(id, std::move(restore)));
+    }
   } else if (is_lost && (find(id) == nullptr || !find(id)->needs_operator())) {
     KADENZA_CO_TRY_VOID(co_await enter(id, Restore::Phase::kCopying, to));
   }
@@ -251,7 +289,7 @@ Task<Result<void>> Restores::advance(std::string id, RestoreProgress progress) {
                                           progress.release_copies);
 }
 
-Task<Result<void>> Restores::finish(std::string id, bool settled, std::uint64_t conflicts) {
+Task<Result<void>> Restores::finish(std::string id, bool settled, std::uint64_t conflicts, bool is_partial) {
   if (find(id) == nullptr) co_return Result<void>();
   std::optional<Restore> restore = *find(id);
   if (restore->phase == Restore::Phase::kCopying && settled)
@@ -260,8 +298,12 @@ Task<Result<void>> Restores::finish(std::string id, bool settled, std::uint64_t 
   if (!folder || !is_writing(id)) co_return Result<void>();
   KADENZA_CO_TRY_VOID(co_await folder->state().list.load());
   const auto absent = co_await unwritten_files(folder->state());
-  restore->unwritten = absent.size() + conflicts;
-  if (restore->unwritten == 0 && folder->state().list.is_complete())
+  // A part says nothing about the conflicts in the rest.
+  restore->conflicts = std::max(conflicts, is_partial ? restore->conflicts : 0);
+  if (restore->origin == Restore::Origin::kLiveFolder) restore->conflicts = 0;
+  restore->unwritten = absent.size() + restore->conflicts;
+  if (restore->origin == Restore::Origin::kLostMachine) restore->offline = co_await offline_nodes();
+  if (restore->unwritten == 0 && restore->offline.empty() && folder->state().list.is_complete())
     co_return co_await enter(id, Restore::Phase::kWritten, restore->path);
   co_return co_await store(std::move(id), std::move(restore));
 }

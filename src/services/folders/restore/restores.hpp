@@ -29,6 +29,12 @@ struct RestoreProgress {
   std::uint64_t bytes_left = 0, seconds_left = 0;
 };
 
+/// What one run of the restore command covers.
+struct RestoreScope {
+  bool is_partial = false;     ///< one directory or file, or an earlier date
+  bool is_disk_empty = false;  ///< the folder's directory was missing or empty
+};
+
 /// Moves this node's restores through their phases (restore_state.hpp), and tells the scans and repair about
 /// them. The restore command writes the files. Owned by the FolderService, and used on its strand.
 class Restores {
@@ -59,12 +65,15 @@ class Restores {
   core::Task<std::string> recognise(std::string path);
 
   /// A command starts to write the folder to `to`. With `take_over`, this node reads it there from now on,
-  /// which fails as FolderService::add() does. Does nothing for a mere copy.
-  core::Task<core::Result<void>> begin(std::string id, std::string to, std::optional<AddRequest> take_over);
+  /// which fails as FolderService::add() does. Does nothing for a mere copy, or for a part of a folder
+  /// that is in use.
+  core::Task<core::Result<void>> begin(std::string id, std::string to, std::optional<AddRequest> take_over,
+                                       RestoreScope scope);
   core::Task<core::Result<void>> advance(std::string id, RestoreProgress progress);
   /// The command has tried every file. `settled`: another run would bring no more. `conflicts`: the listed
   /// files in whose place it found others.
-  core::Task<core::Result<void>> finish(std::string id, bool settled, std::uint64_t conflicts = 0);
+  core::Task<core::Result<void>> finish(std::string id, bool settled, std::uint64_t conflicts = 0,
+                                        bool is_partial = false);
   /// Absent files count as deleted from now on, and repair stores them.
   core::Task<core::Result<void>> cancel(std::string id);
 
@@ -80,6 +89,8 @@ class Restores {
   std::shared_ptr<Folder> local(const std::string& id) const;
   core::Task<core::Result<void>> enter(std::string id, Restore::Phase phase, std::string path);
   core::Task<core::Result<void>> store(std::string id, std::optional<Restore> restore);
+  core::Task<core::Result<void>> begin_in_place(std::shared_ptr<Folder> folder, RestoreScope scope);
+  core::Task<std::string> offline_nodes();
   core::Task<core::Result<void>> inherit();
   core::Task<core::Result<void>> defer_repair();
   bool has_ended(const std::string& id, const Restore& restore) const;
