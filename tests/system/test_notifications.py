@@ -331,7 +331,8 @@ def test_notify_test_explains_each_failure(new_node, inbox, tmp_path):
     assert "serve.notify" in tested(new_node()).stderr
     with contextlib.closing(Inbox()) as refusing:
         refusing.status = 401
-        urls = [inbox.url, f"json://ana:SECRET@{refusing.address}/", "json://127.0.0.1:1/SECRET", "nosuch://SECRET"]
+        urls = [inbox.url, f"ntfy://{refusing.address}/SECRET?mode=private", "json://a:SECRET@127.0.0.1:1/",
+                "nosuch://SECRET"]
         (tmp_path / "config.toml").write_text(f"[serve]\nnotify = {urls}\n")
         result = tested(new_node("--config", tmp_path / "config.toml"))
     sent, refused, unreachable, unknown = result.stdout.splitlines()

@@ -58,6 +58,13 @@ def test_it_tells_a_whole_backup_from_one_in_progress_and_from_none(world):
     assert verify(ana)[0] == "not_tested" and "restore_test" not in causes(ana)
 
 
+def test_the_first_backup_to_a_friends_new_machine_is_no_failure(world, pair):
+    ana, bob = pair
+    control(ana, "uplink", paused=True)
+    world.replace_data(bob, as_successor=True)
+    assert "restore_test" not in causes(ana) and verify(ana)[0] == "incomplete"
+
+
 def test_a_missing_list_shard_is_caught(pair):
     ana, bob = pair
     shard = hashlib.sha256(f"kadenza document folder-files/{ana.disk.id}/1".encode()).digest()
@@ -71,12 +78,15 @@ def test_a_missing_list_shard_is_caught(pair):
 
 
 @pytest.mark.parametrize("harm", [os.unlink, flip_a_bit])
-def test_a_friends_deleted_or_corrupt_blobs_are_caught(pair, harm):
+def test_a_friends_deleted_or_corrupt_blobs_are_caught(world, pair, harm):
     ana, bob = pair
+    folder(ana, "verify")  # after which he has them open
     for blob in bob.blobs().values():
         harm(blob)
     result, reason = verify(ana)
-    assert result == "failed" and "no good copy" in reason
+    assert result == "failed" and "no good copy" in reason and "restart those nodes" in reason
+    world.stop(bob)
+    world.start(bob)
     wait_passes(ana)
 
 

@@ -255,6 +255,23 @@ bool has_outdated_node(const core::LibraryHealth& health) {
   });
 }
 
+/// Their songs are unavailable until their first backup has ended.
+bool only_laptops_are_offline(const core::LibraryHealth& health) {
+  const auto is_down = [](const core::NodeHealth& node) { return !node.counted; };
+  return std::ranges::any_of(health.nodes, is_down) &&
+         std::ranges::none_of(health.nodes,
+                              [&](const core::NodeHealth& node) { return node.stores && is_down(node); });
+}
+
+/// Deleting a file that has no backup, as on a lone node, is ordinary. Its folder tells if there are many.
+void mark_as_lost(Finding& finding, std::uint64_t count, const NodeFacts& facts) {
+  finding.amount = count;
+  finding.command = "health";
+  if (facts.health->lost.count + facts.health->lost_files.count > facts.folders.deleted_without_copy) return;
+  finding.topic.kind = ProblemKind::kOther;
+  finding.is_told = false;
+}
+
 void check_missing_songs(const NodeFacts& facts, Check& check) {
   // What is lost counts as unavailable while a node or disk is down.
   if (!facts.health || facts.health->unavailable.count > 0) check.unknown(ProblemKind::kFilesLost, "songs");
@@ -266,37 +283,41 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
     return;
   }
   if (facts.health->lost.count > 0) {
-    check
-        .error(core::message("songs_lost",
-                             "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
-                             "If you still have their disk, mount it and restart its node. Otherwise upload "
-                             "them again, or remove them with “kadenza song remove”.",
-                             facts.health->lost.count),
-               {ProblemKind::kFilesLost, "songs"})
-        .command = "health";
+    Finding& lost = check.error(
+        core::message("songs_lost",
+                      "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
+                      "If you still have their disk, mount it and restart its node. Otherwise upload "
+                      "them again, or remove them with “kadenza song remove”, or with "
+                      "“kadenza folder prune” if you deleted their files.",
+                      facts.health->lost.count),
+        {ProblemKind::kFilesLost, "songs"});
+    mark_as_lost(lost, facts.health->lost.count, facts);
   }
   if (facts.health->unavailable.count > 0 && !has_outdated_node(*facts.health)) {
-    check.error(core::message("songs_unavailable",
-                              "Songs that cannot be played now: {}. “kadenza health” lists them. Start the "
-                              "offline nodes and reconnect the missing disks.",
-                              facts.health->unavailable.count));
+    Finding& unavailable = check.error(
+        core::message("songs_unavailable",
+                      "Songs that cannot be played now: {}. “kadenza health” lists them. Start the "
+                      "offline nodes and reconnect the missing disks.",
+                      facts.health->unavailable.count));
+    if (only_laptops_are_offline(*facts.health)) unavailable.severity = Finding::Severity::kWarning;
   }
 }
 
-void check_held_files(const core::LibraryHealth& health, Check& check) {
+void check_held_files(const NodeFacts& facts, Check& check) {
+  const core::LibraryHealth& health = *facts.health;
   if (health.lost_files.count > 0) {
-    check
-        .error(core::message("held_files_lost",
-                             "Alternates and files of library folders of which no node has a copy: {}. "
-                             "“kadenza health” lists "
-                             "them. If you still have their disk, mount it and restart its node. Otherwise "
-                             "run “kadenza folder "
-                             "restore --other-rips”, “kadenza folder add --id” and “kadenza folder prune”, "
-                             "or for an alternate "
-                             "“kadenza song alternate ID HASH --remove”.",
-                             health.lost_files.count),
-               {ProblemKind::kFilesLost, "files"})
-        .command = "health";
+    Finding& lost = check.error(
+        core::message("held_files_lost",
+                      "Alternates and files of library folders of which no node has a copy: {}. "
+                      "“kadenza health” lists "
+                      "them. If you still have their disk, mount it and restart its node. Otherwise "
+                      "run “kadenza folder "
+                      "restore --other-rips”, “kadenza folder add --id” and “kadenza folder prune”, "
+                      "or for an alternate "
+                      "“kadenza song alternate ID HASH --remove”.",
+                      health.lost_files.count),
+        {ProblemKind::kFilesLost, "files"});
+    mark_as_lost(lost, health.lost_files.count, facts);
   }
   if (health.unavailable_files.count > 0) {
     check.warn(core::message("held_files_unavailable",
@@ -319,7 +340,7 @@ core::Message enough_copies(bool counted, std::size_t copies, std::size_t replic
 
 void check_replication(const NodeFacts& facts, Check check) {
   check_missing_songs(facts, check);
-  if (facts.health) check_held_files(*facts.health, check);
+  if (facts.health) check_held_files(facts, check);
   if (!facts.cluster) return;
   const ClusterFacts& cluster = *facts.cluster;
   for (const auto& refusal : cluster.refusals) check.error(refusal);
@@ -350,7 +371,8 @@ void check_replication(const NodeFacts& facts, Check check) {
     Finding& corrupt = check.error(
         core::message("corrupt_songs_unrepaired",
                       "Corrupt songs on this node that are not repaired yet: {}. Check its disk. If "
-                      "no other node has them, upload them again.",
+                      "no other node has them, upload them again, or remove them and "
+                      "delete them from the trash.",
                       network.repair.rotten - network.repair.healed),
         {ProblemKind::kFilesDamaged, "stored", facts.audio_folder.string()});
     corrupt.delay = std::chrono::hours(1);  // repair mostly needs seconds

@@ -45,7 +45,8 @@ struct ClusterFacts {
 
 struct FolderFacts {
   std::vector<Finding> findings;
-  bool copying = false;  ///< a backup or restore is in progress
+  std::uint64_t deleted_without_copy = 0;  ///< files
+  bool copying = false;                    ///< a backup or restore is in progress
 };
 
 /// What the checks look at.

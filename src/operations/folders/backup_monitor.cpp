@@ -105,6 +105,8 @@ core::Task<FolderFacts> BackupMonitor::check() {
     past.complete_through = tests_.record(id).complete_through;
     if (const auto* restore = service_.restores().find(id)) past.restore_advanced = restore->advanced;
     if (const auto& coverage = examined.coverage) {
+      facts.deleted_without_copy +=
+          coverage->counts[static_cast<std::size_t>(services::folders::Coverage::kMissing)].files;
       monitored.has_file_problems =
           coverage->suspect.count + coverage->changed.count + coverage->deleted.count + coverage->gaps.count >
           0;

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/message_json.hpp"
 #include "core/shell_word.hpp"
@@ -59,6 +61,8 @@ boost::json::object folder_changes_json(const std::string& root,
     std::map<std::string, std::vector<const CoveredFile*>> albums;
     std::uint64_t count = 0;
     for (const CoveredFile& file : coverage.files) {
+      // Nobody can listen to the new audio of these.
+      if (flag == &CoveredFile::changed && (file.suspect || file.deleted)) continue;
       if (file.*flag && count++ < views::kChangedFilesMax)
         albums[services::folders::album_directory(rules::ingest::folder_of(file.path))].push_back(&file);
     }
@@ -66,9 +70,17 @@ boost::json::object folder_changes_json(const std::string& root,
     auto& all = json["albums"].emplace_array();
     for (const auto& [directory, files] : albums) {
       auto album = album_files_json(directory, files);
-      const std::string& within = files.size() == 1 ? files.front()->path : directory;
-      album["command"] =
-          host.with(command + path_argument(within.empty() ? root : fmt::format("{}/{}", root, within)));
+      const auto command_for = [&](const std::string& path) {
+        return host.with(command + path_argument(fmt::format("{}/{}", root, path)));
+      };
+      // A command for the root would also take in the other albums.
+      std::vector<std::string> commands;
+      if (files.size() > 1 && !directory.empty()) {
+        commands.push_back(command_for(directory));
+      } else {
+        std::ranges::transform(files, std::back_inserter(commands), command_for, &CoveredFile::path);
+      }
+      album["command"] = fmt::format("{}", fmt::join(commands, "; "));
       all.emplace_back(std::move(album));
     }
     return json;

@@ -2,6 +2,7 @@
 #include "operations/folders/folder_findings.hpp"
 
 #include <chrono>
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,6 +14,13 @@ namespace kadenza::operations {
 namespace {
 
 using services::folders::Verdict;
+
+core::Message without_backup() {
+  return core::message(
+      "risk_no_earlier_versions",
+      "Some or all of these files have no backup. If you did not do this, write nothing more to "
+      "this disk until you have looked for a snapshot or tried to recover them.");
+}
 
 class FolderFindings {
  public:
@@ -32,6 +40,8 @@ class FolderFindings {
     if (cause.kind == "damaged" || cause.kind == "restore_test") finding.severity = Finding::Severity::kError;
     if (cause.kind == "damaged") {
       set(kFilesDamaged, "folder repair " + core::shell_word(path_));
+      finding.amount = folder_.coverage->suspect.count;
+      if (!folder_.coverage->backup_possible) finding.risk = without_backup();
     } else if (cause.kind == "restore_test") {
       set(kRestoreTestFailed, "folder verify " + id_);
     } else if (cause.kind == "offline") {
@@ -59,9 +69,16 @@ class FolderFindings {
     Finding finding = warning(notice);
     if (notice.kind == "changed") {
       finding.topic = topic(ProblemKind::kAudioChanged);
+      finding.amount = folder_.coverage->changed.count;
+      if (folder_.coverage->original_bytes == 0) finding.risk = without_backup();
     } else if (notice.kind == "vanished") {
+      const auto& coverage = *folder_.coverage;
+      const auto lost =
+          coverage.counts[static_cast<std::size_t>(services::folders::Coverage::kMissing)].files;
       finding.topic = topic(ProblemKind::kFilesVanished);
-      finding.command = "folder restore " + id_;
+      finding.amount = coverage.deleted.count;
+      if (lost > 0) finding.risk = without_backup();
+      if (lost < coverage.deleted.count) finding.command = "folder restore " + id_;
     } else {
       finding.severity = Finding::Severity::kOk;
     }
@@ -100,7 +117,12 @@ class FolderFindings {
     const auto last_change = folder_.coverage->last_change;
     const bool has_new_files = !past_.complete_through || last_change > *past_.complete_through;
     // With nothing to copy, it only waits for a node, and is told with that.
-    if (cause.kind == "nodes_offline" && !has_new_files) finding.delay = std::chrono::days(3);
+    if (cause.kind == "nodes_offline" && !has_new_files) {
+      finding.delay = std::chrono::days(3);
+      finding.risk =
+          core::message("risk_backup_unreachable",
+                        "No new file is waiting, but the backup cannot be checked or restored meanwhile.");
+    }
     // A few new albums start no check, so this may be noticed a day late.
     if (cause.kind == "no_space" && has_new_files && core::is_plausible(last_change))
       finding.since = last_change;

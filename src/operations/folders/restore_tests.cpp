@@ -34,6 +34,7 @@ BackupRecord backup_record_from(const boost::json::value& entry) {
   BackupRecord record;
   if (core::json_member(entry, "complete_through_ms").is_number())
     record.complete_through = time_member(entry, "complete_through_ms");
+  record.complete_with = core::json_texts(entry, "complete_with");
   record.nodes = core::json_texts(entry, "nodes");
   record.next_test = time_member(entry, "next_test_ms");
   record.passed = time_member(entry, "passed_ms");
@@ -50,6 +51,7 @@ boost::json::object backup_record_json(const BackupRecord& record) {
                             {"failed_ms", record.failed.time_since_epoch().count()}};
   if (record.complete_through)
     entry["complete_through_ms"] = record.complete_through->time_since_epoch().count();
+  entry["complete_with"] = boost::json::array(record.complete_with.begin(), record.complete_with.end());
   entry["nodes"] = boost::json::array(record.nodes.begin(), record.nodes.end());
   if (!record.failure.empty()) entry["failure"] = core::with_message({}, record.failure);
   auto& paths = entry["failed_paths_base32"].emplace_array();
@@ -73,11 +75,11 @@ boost::json::object BackupRecord::test_json() const {
 }
 
 core::Message failed_restore_test(const std::string& id, const core::Message& failure) {
-  return core::message(
-      "folder_restore_test_failed",
-      "{} They copy these again by themselves, so keep the folder as it is. Run “kadenza doctor” "
-      "on their hosts to check the disks, and repeat the restore test with “kadenza folder verify {}”.",
-      failure, id);
+  return core::message("folder_restore_test_failed",
+                       "{} Keep this folder as it is. Check the disks of the other nodes, and restart those "
+                       "nodes so that they copy what is missing. "
+                       "Then repeat the restore test with “kadenza folder verify {}”.",
+                       failure, id);
 }
 
 RestoreTests::RestoreTests(services::folders::FolderService& service, services::folders::RemoteBackup* remote,
@@ -121,16 +123,23 @@ void RestoreTests::forget(const std::string& id) {
 void RestoreTests::note(const std::string& id, const services::folders::FolderCoverage& coverage,
                         bool is_idle) {
   BackupRecord& record = record_of(id);
-  std::vector<std::string> nodes;
+  std::vector<std::string> nodes, members;
   for (const core::NodeHealth& node : coverage.nodes) {
+    members.push_back(node.id.text());
     if (node.counted ? node.songs > 0 : std::ranges::count(record.nodes, node.name) > 0)
       nodes.push_back(node.name);
   }
   record.nodes = std::move(nodes);
-  if (!coverage.backup_possible) {
-    clear_failure(record);  // the status says that there is no backup to test
-  } else if (is_idle && coverage.files_left == 0 && coverage.list_backed_up) {
+  const auto has_left = [&members](const std::string& node) {
+    return std::ranges::count(members, node) == 0;
+  };
+  if (!coverage.backup_possible || std::ranges::any_of(record.complete_with, has_left)) {
+    record.complete_with.clear();
+    clear_failure(record);  // it was about another backup
+  }
+  if (coverage.backup_possible && is_idle && coverage.files_left == 0 && coverage.list_backed_up) {
     record.complete_through = std::min(coverage.last_change, service_.context().clock.wall_now());
+    record.complete_with = std::move(members);
   }
   save();
 }
@@ -169,6 +178,7 @@ core::Task<core::Result<services::folders::RestoreTestResult>> RestoreTests::tes
   services::folders::RestoreTestRequest request{
       record_of(id).complete_through, record_of(id).failed_paths, in_background,
       static_cast<std::uint64_t>(clock.now().time_since_epoch().count())};
+  if (record_of(id).complete_with.empty()) request.complete_through.reset();
   auto result = co_await services::folders::test_restore(folder->state(), *remote_, std::move(request));
   if (!service_.select(id)) co_return result;  // it was removed meanwhile
 

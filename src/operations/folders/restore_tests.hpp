@@ -20,7 +20,9 @@ namespace kadenza::operations {
 /// What this node has learnt about one folder's backup, and remembers across restarts.
 struct BackupRecord {
   std::optional<core::WallTime> complete_through;  ///< as in RestoreTestRequest
-  std::vector<std::string> nodes;                  ///< that had copies when they last answered
+  /// The ids of the other storing nodes at that time. Empty once one has left: its files are copied anew.
+  std::vector<std::string> complete_with;
+  std::vector<std::string> nodes;  ///< that had copies when they last answered
   core::WallTime next_test{};
   core::WallTime passed{}, failed{};  ///< zero: never, and not the last time
   core::Message failure;

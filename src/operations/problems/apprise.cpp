@@ -48,8 +48,24 @@ std::vector<std::string> apprise_environment() {
   return environment;
 }
 
-/// Its warnings and errors, which it logs as "TIME - LEVEL - TEXT", without the words that are URLs.
-std::string apprise_complaints(const std::string& output) {
+/// Any part of a URL after its scheme may be a secret, such as a topic or a token in the host's place.
+std::string without_parts_of(const std::string& url, std::string text) {
+  constexpr std::size_t kSecretBytesMin = 4;
+  for (auto end = url.find(':'); end != std::string::npos;) {
+    const auto begin = end + 1;
+    end = url.find_first_of(":/@?&=,#%", begin);
+    // What follows a percent escape is a part of its own.
+    const auto first = std::min(begin + (url[begin - 1] == '%' ? 2 : 0), std::min(end, url.size()));
+    const auto part = url.substr(first, end - first);
+    if (part.size() < kSecretBytesMin) continue;
+    for (auto at = text.find(part); at != std::string::npos; at = text.find(part, at + 1))
+      text.replace(at, part.size(), "*");
+  }
+  return text;
+}
+
+/// Its warnings and errors, which it logs as "TIME - LEVEL - TEXT", without the URL.
+std::string apprise_complaints(const std::string& output, const std::string& url) {
   std::string complaints;
   std::istringstream lines(output);
   for (std::string line; std::getline(lines, line);) {
@@ -58,12 +74,13 @@ std::string apprise_complaints(const std::string& output) {
     std::istringstream words(line.substr(line.find(" - ", level) + 3));
     for (std::string word; words >> word;) complaints += (word.contains("://") ? "URL" : word) + ' ';
   }
+  complaints = without_parts_of(url, std::move(complaints));
   return services::folders::display_path(
       core::trimmed(core::utf8_prefix(complaints, kAppriseReasonBytesMax)));
 }
 
-core::Message apprise_failure(const std::string& output) {
-  const auto complaints = apprise_complaints(output);
+core::Message apprise_failure(const std::string& output, const std::string& url) {
+  const auto complaints = apprise_complaints(output, url);
   if (output.contains("You must specify at least one server URL")) {
     return core::message(
         "notify_url_refused",
@@ -96,6 +113,9 @@ core::Task<core::Result<void>> send_with_apprise(std::string url, Notification n
   namespace asio = boost::asio;
   using asio::experimental::awaitable_operators::operator||;
   KADENZA_CO_TRY(const auto program, find_apprise());
+  // In an HTML mail every space is a no-break space, so a command could not be pasted.
+  if (url.starts_with("mailto") && !url.contains("format="))
+    url += url.contains('?') ? "&format=text" : "?format=text";
   const auto configuration = memory_file(url + '\n'), body = memory_file(notification.body);
   std::array<int, 2> ends{};
   if (!configuration || !body || ::pipe2(ends.data(), O_CLOEXEC) != 0)
@@ -124,7 +144,7 @@ core::Task<core::Result<void>> send_with_apprise(std::string url, Notification n
   }
   const bool has_ended = std::get<0>(std::get<0>(first)) == asio::error::eof;
   if (has_ended && child.wait()) co_return core::Result<void>();
-  co_return core::fail(core::Errc::kUnavailable, apprise_failure(output));
+  co_return core::fail(core::Errc::kUnavailable, apprise_failure(output, url));
 }
 
 }  // namespace kadenza::operations

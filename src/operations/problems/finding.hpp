@@ -57,6 +57,8 @@ struct Finding {
   std::optional<core::Duration> delay = {};  ///< in place of its kind's
   std::optional<core::Message> risk = {};    ///< likewise
   std::optional<core::WallTime> since = {};  ///< if the check knows that it began before it was noticed
+  bool is_told = true;                       ///< false: it is only shown, whatever its kind
+  std::uint64_t amount = 0;                  ///< how many files it concerns, if more of them are news
 
   bool is_problem() const { return severity <= Severity::kWarning; }
 };

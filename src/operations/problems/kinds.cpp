@@ -58,6 +58,7 @@ ProblemKind kind_named(std::string_view name) {
 }
 
 std::optional<core::Duration> alert_delay(const Finding& finding) {
+  if (!finding.is_told) return std::nullopt;
   if (finding.topic.kind == ProblemKind::kOther && finding.severity != Finding::Severity::kError)
     return std::nullopt;
   return finding.delay.value_or(kKindRows.at(static_cast<std::size_t>(finding.topic.kind)).delay);

@@ -104,7 +104,7 @@ core::Task<void> ProblemMonitor::notify() {
   while (true) {
     co_await parts_.timers.sleep_until(parts_.clock.now() + parts_.period / 4);
     if (!listed_ || !is_clock_steady()) continue;
-    co_await notifier_.deliver(list_.problems());
+    co_await notifier_.deliver(list_.problems(), is_alone_);
     co_await save();
   }
 }
@@ -145,6 +145,7 @@ core::Task<ProblemMonitor::Checked> ProblemMonitor::check() {
 
 void ProblemMonitor::note_check(const NodeFacts& facts, const ProblemList& before) {
   checked_day_ = core::maintenance_day(facts.now);
+  is_alone_ = facts.cluster && facts.cluster->storing_members < 2;
   for (const Problem& problem : before.problems()) {
     if (!problem.alert || list_.find(problem.id) != nullptr) continue;
     core::log::info("problem {} is resolved", problem.id);

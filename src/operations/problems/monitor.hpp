@@ -92,6 +92,7 @@ class ProblemMonitor final : public views::ProblemSource {
   core::Instant next_check_{};
   std::int64_t checked_day_ = 0;
   int running_ = 0;
+  bool is_alone_ = false;
   std::map<std::string, std::int64_t> logged_;  ///< the day on which each alert was last logged
   std::chrono::milliseconds clock_offset_;      ///< of the calendar from the monotonic clock
   core::Instant steady_from_{};

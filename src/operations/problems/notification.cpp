@@ -10,11 +10,15 @@
 #include "core/message_json.hpp"
 #include "core/text.hpp"
 #include "distributed/transfer/uplink.hpp"
+#include "operations/problems/kinds.hpp"
 
 namespace kadenza::operations {
 namespace {
 
 constexpr auto kReminderPeriod = std::chrono::weeks(1);
+/// Less than a day, so that the daily check always passes it.
+constexpr auto kGrowthPeriod = std::chrono::hours(20);
+constexpr auto kReturnWindow = std::chrono::hours(24), kQuietAfterReturn = std::chrono::hours(6);
 constexpr std::size_t kNotificationTitleBytesMax = 200, kNotificationLineBytesMax = 1500;
 
 /// A file's name must not add lines, least of all to a mail's header.
@@ -75,12 +79,43 @@ bool is_error(const Problem* problem) {
   return problem->severity == Finding::Severity::kError;
 }
 
+/// The titles of the problems whose end is to be sent now.
+std::vector<core::Message> take_ended(std::span<const Problem> problems, SentProblems& sent,
+                                      core::WallTime now) {
+  std::erase_if(sent, [now](const auto& entry) {
+    return entry.second.is_resolved && std::chrono::abs(now - entry.second.ended) > kReturnWindow;
+  });
+  std::vector<core::Message> ended;
+  for (auto& [id, one] : sent) {
+    if (one.is_resolved) continue;
+    if (std::ranges::find(problems, id, &Problem::id) != problems.end()) {
+      one.ended = {};
+      continue;
+    }
+    if (one.ended == core::WallTime()) one.ended = now;
+    one.is_resolved = !one.has_returned || std::chrono::abs(now - one.ended) >= kQuietAfterReturn;
+    if (one.is_resolved) ended.push_back(one.title);
+  }
+  return ended;
+}
+
+bool is_news(const Problem& problem, const SentProblem& before, core::WallTime now) {
+  if (before.at == core::WallTime() || before.is_resolved || (is_error(&problem) && !before.as_error))
+    return true;
+  return problem.amount > before.amount && std::chrono::abs(now - before.at) >= kGrowthPeriod;
+}
+
 }  // namespace
 
 boost::json::value sent_problems_json(const SentProblems& sent) {
   boost::json::object all;
   for (const auto& [id, one] : sent)
-    all[id] = core::with_message({{"at_ms", one.at.time_since_epoch().count()}, {"error", one.as_error}},
+    all[id] = core::with_message({{"at_ms", one.at.time_since_epoch().count()},
+                                  {"error", one.as_error},
+                                  {"amount", one.amount},
+                                  {"ended_ms", one.ended.time_since_epoch().count()},
+                                  {"resolved", one.is_resolved},
+                                  {"returned", one.has_returned}},
                                  one.title);
   return all;
 }
@@ -88,21 +123,27 @@ boost::json::value sent_problems_json(const SentProblems& sent) {
 SentProblems sent_problems_from(const boost::json::value& saved) {
   SentProblems sent;
   for (const auto& entry : core::json_object(saved)) {
-    sent[std::string(entry.key())] = {
-        core::WallTime(std::chrono::milliseconds(core::json_number(entry.value(), "at_ms"))),
-        core::json_flag(entry.value(), "error"), core::message_in(entry.value())};
+    const auto& one = entry.value();
+    const auto time = [&one](const char* name) {
+      return core::WallTime(std::chrono::milliseconds(core::json_number(one, name)));
+    };
+    sent[std::string(entry.key())] = {time("at_ms"),
+                                      core::json_flag(one, "error"),
+                                      core::json_number(one, "amount"),
+                                      core::message_in(one),
+                                      time("ended_ms"),
+                                      core::json_flag(one, "resolved"),
+                                      core::json_flag(one, "returned")};
   }
   return sent;
 }
 
 std::optional<Notification> next_notification(std::span<const Problem> problems, SentProblems& sent,
-                                              const OperatorVoice& voice, core::WallTime now) {
-  std::vector<core::Message> ended;
-  std::erase_if(sent, [&](const auto& entry) {
-    const bool has_ended = std::ranges::find(problems, entry.first, &Problem::id) == problems.end();
-    if (has_ended) ended.push_back(entry.second.title);
-    return has_ended;
+                                              const OperatorVoice& voice, core::WallTime now, bool is_alone) {
+  const bool missed_a_node = std::ranges::any_of(sent, [](const auto& entry) {
+    return !entry.second.is_resolved && entry.first.starts_with(kind_name(ProblemKind::kNodeOffline));
   });
+  const auto ended = take_ended(problems, sent, now);
   const bool reminds = std::ranges::any_of(problems, [&](const Problem& problem) {
     const auto before = sent.find(problem.id);
     return problem.alert && before != sent.end() &&
@@ -111,12 +152,18 @@ std::optional<Notification> next_notification(std::span<const Problem> problems,
   std::vector<const Problem*> told;
   bool has_news = false;
   for (const Problem& problem : problems) {
-    const auto before = sent.find(problem.id);
-    const bool is_news = before == sent.end() || (is_error(&problem) && !before->second.as_error);
-    if (!problem.alert || !(is_news || reminds)) continue;
-    has_news = has_news || is_news;
+    if (!problem.alert) continue;
+    SentProblem& before = sent[problem.id];
+    if (problem.current) before.amount = std::min(before.amount, problem.amount);
+    const bool news = is_news(problem, before, now);
+    if (!news && !reminds) continue;
+    has_news = has_news || news;
     told.push_back(&problem);
-    sent[problem.id] = {now, is_error(&problem) || (!is_news && before->second.as_error), problem.title()};
+    before = {.at = now,
+              .as_error = is_error(&problem) || (before.as_error && !before.is_resolved),
+              .amount = std::max(problem.amount, problem.current ? 0 : before.amount),
+              .title = problem.title(),
+              .has_returned = before.is_resolved};
   }
   if (told.empty() && ended.empty()) return std::nullopt;
 
@@ -124,9 +171,23 @@ std::optional<Notification> next_notification(std::span<const Problem> problems,
   if (told.size() == 1 && told.front()->kind() != ProblemKind::kOther) summary = told.front()->title();
   if (!has_news) summary = core::message("notify_summary_reminder", "{} (reminder)", summary);
   if (told.empty()) {
-    summary = sent.empty() ? core::message("notify_summary_all_resolved", "All problems are resolved")
-                           : core::message("notify_summary_resolved", "Resolved: {}. Still open: {}",
-                                           ended.size(), sent.size());
+    const auto is_next = [now](const Problem& one) {
+      return one.current && !one.alert && one.due && *one.due <= now;
+    };
+    const auto open =
+        std::ranges::count_if(sent, [](const auto& entry) { return !entry.second.is_resolved; }) +
+        std::ranges::count_if(problems, is_next);
+    summary = open == 0 ? core::message("notify_summary_all_resolved", "All problems are resolved")
+                        : core::message("notify_summary_resolved", "Resolved: {}. Still open: {}",
+                                        ended.size(), open);
+  }
+  if (told.empty() && missed_a_node && is_alone) {
+    const auto advice = core::message("notify_node_gone",
+                                      "The offline node has left the cluster, so every song has one copy. "
+                                      "Add a node with “kadenza cluster invite --friend NAME”.");
+    return Notification{
+        notification_title(core::message("notify_summary_alone", "Your music has no backup"), voice),
+        voice.translate(advice), "warning"};
   }
   const char* type = std::ranges::any_of(told, is_error) ? "failure" : "warning";
   return Notification{notification_title(summary, voice), notification_body(told, ended, voice),

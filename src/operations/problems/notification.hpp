@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -29,7 +30,11 @@ struct Notification {
 struct SentProblem {
   core::WallTime at{};
   bool as_error = false;
+  std::uint64_t amount = 0;
   core::Message title;
+  core::WallTime ended{};     ///< zero while it lasts
+  bool is_resolved = false;   ///< its end was sent; it is remembered for a day
+  bool has_returned = false;  ///< within that day
 };
 using SentProblems = std::map<std::string, SentProblem>;  ///< by id
 
@@ -44,11 +49,15 @@ struct OperatorVoice {
   HostCommand host = {};
 };
 
-/// One message with the alerts that are new or have become errors, and the problems that have ended. A week
-/// after an alert was sent it has all that are open. None if there is nothing to say. Updates `sent`, which
-/// the caller keeps only if the message is delivered.
+/// One message with the alerts that are new, have become errors or, once a day, concern more files, and with
+/// the problems that have ended. A week after an alert was sent it has all that are open. The end of a
+/// problem that has returned waits some hours, so a flapping disk causes three messages and no false
+/// all-clear. None if there is nothing to say. Updates `sent`, which the caller discards if the message is
+/// not delivered.
+/// `is_alone`: no other node stores songs.
 std::optional<Notification> next_notification(std::span<const Problem> problems, SentProblems& sent,
-                                              const OperatorVoice& voice, core::WallTime now);
+                                              const OperatorVoice& voice, core::WallTime now,
+                                              bool is_alone = false);
 
 Notification test_notification(const OperatorVoice& voice);
 

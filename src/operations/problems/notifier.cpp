@@ -48,12 +48,15 @@ boost::json::value Notifier::saved() const {
   return all;
 }
 
-core::Task<void> Notifier::deliver(std::vector<Problem> problems) {
+core::Task<void> Notifier::deliver(std::vector<Problem> problems, bool is_alone) {
   for (Destination& destination : destinations_) {
     if (clock_.now() < destination.retry_at) continue;
     auto sent = destination.sent;
-    auto notification = next_notification(problems, sent, voice_, clock_.wall_now());
-    if (!notification) continue;
+    auto notification = next_notification(problems, sent, voice_, clock_.wall_now(), is_alone);
+    if (!notification) {
+      destination.sent = std::move(sent);
+      continue;
+    }
     const auto delivered = co_await send_with_apprise(destination.url, std::move(*notification));
     destination.failing = !delivered;
     if (delivered) {

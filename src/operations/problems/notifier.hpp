@@ -25,7 +25,7 @@ class Notifier {
   boost::json::value saved() const;
 
   /// Sends what is due. One call at a time.
-  core::Task<void> deliver(std::vector<Problem> problems);
+  core::Task<void> deliver(std::vector<Problem> problems, bool is_alone);
   /// Sends a test message to every URL, and returns the answer of `notify.test`. kNotFound if there is none.
   core::Task<core::Result<boost::json::value>> test();
   /// Whether messages are set up and get through.

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <utility>
 
 #include "core/json_getters.hpp"
@@ -16,8 +17,6 @@ namespace kadenza::operations {
 namespace {
 
 constexpr auto kJoinWindow = std::chrono::hours(1);
-constexpr auto kFlapWindow = std::chrono::days(1);
-constexpr std::size_t kAlertsPerFlapWindow = 2;
 
 std::string problem_id(const Finding& finding) {
   const Topic& topic = finding.topic;
@@ -95,20 +94,18 @@ Problem ProblemList::follow(const Finding& finding, std::string id, core::WallTi
     problem.risk = finding.risk.value_or(kind_texts(finding.topic.kind, finding.topic.subject).risk);
   problem.subject = finding.topic.subject;
   problem.command = finding.command;
+  problem.amount = finding.amount;
   problem.since = std::min({now, finding.since.value_or(now), before != nullptr ? before->since : now});
   problem.current = true;
   if (const auto delay = alert_delay(finding)) {
-    auto due = problem.since + std::chrono::floor<std::chrono::milliseconds>(*delay);
-    if (raised_.count(id) >= kAlertsPerFlapWindow)
-      due = std::max<core::WallTime>(due, raised_.lower_bound(id)->second + kFlapWindow);
-    problem.due = due;
+    problem.due = problem.since + std::chrono::floor<std::chrono::milliseconds>(*delay);
     problem.alert = before != nullptr && before->alert;
   }
   problem.id = std::move(id);
   return problem;
 }
 
-void ProblemList::raise_alerts(std::vector<Problem>& next, core::WallTime now) {
+void ProblemList::raise_alerts(std::vector<Problem>& next, core::WallTime now) const {
   const auto is_due = [](const Problem& problem, core::WallTime time) {
     return problem.current && !problem.alert && problem.due && *problem.due <= time;
   };
@@ -118,15 +115,11 @@ void ProblemList::raise_alerts(std::vector<Problem>& next, core::WallTime now) {
   };
   if (std::ranges::none_of(next, is_confirmed)) return;
   for (Problem& problem : next) {
-    if (!is_due(problem, now + kJoinWindow)) continue;
-    problem.alert = true;
-    raised_.emplace(problem.id, now);
+    if (is_due(problem, now + kJoinWindow)) problem.alert = true;
   }
 }
 
 void ProblemList::update(std::span<const Finding> findings, core::WallTime now) {
-  std::erase_if(raised_,
-                [now](const auto& entry) { return std::chrono::abs(now - entry.second) >= kFlapWindow; });
   std::vector<Problem> next;
   std::map<std::string, std::size_t> uses;
   for (const Finding& finding : findings) {

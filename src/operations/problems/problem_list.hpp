@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <map>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -22,6 +22,7 @@ struct Problem {
   core::Message detail;
   core::Message risk;  ///< empty for kOther
   std::string subject, command;
+  std::uint64_t amount = 0;
   core::WallTime since{};
   std::optional<core::WallTime> due;  ///< when it becomes an alert; none: never
   bool alert = false;                 ///< the operator is told
@@ -40,8 +41,7 @@ boost::json::object problem_json(const Problem& problem);
 /// A problem begins with the first check that finds it, and ends with the first that neither finds it nor
 /// calls its topic unknown. It becomes an alert when its delay has passed and two checks in a row have found
 /// it, so that neither a race in one check nor the first check after a start raises a false alarm. Problems
-/// that would become alerts within the next hour do so with it, and share its message. One that has come and
-/// gone twice within a day waits for the rest of that day.
+/// that would become alerts within the next hour do so with it, and share its message.
 class ProblemList {
  public:
   ProblemList() = default;
@@ -59,10 +59,9 @@ class ProblemList {
 
  private:
   Problem follow(const Finding& finding, std::string id, core::WallTime now) const;
-  void raise_alerts(std::vector<Problem>& next, core::WallTime now);
+  void raise_alerts(std::vector<Problem>& next, core::WallTime now) const;
 
   std::vector<Problem> problems_;
-  std::multimap<std::string, core::WallTime> raised_;  ///< by id, within the last day
 };
 
 }  // namespace kadenza::operations

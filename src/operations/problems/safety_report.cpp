@@ -93,8 +93,9 @@ bool is_troubled_elsewhere(const boost::json::value& folder) {
 boost::json::object verdict_on_copies(const NodeFacts& facts, const boost::json::array& folders) {
   const auto health = facts.health.value_or(core::LibraryHealth());
   const auto has = [&folders](std::string_view verdict) {
-    return std::ranges::any_of(folders,
-                               [&](const auto& one) { return core::json_text(one, "verdict") == verdict; });
+    return std::ranges::any_of(folders, [&](const auto& one) {
+      return core::json_flag(one, "online") && core::json_text(one, "verdict") == verdict;
+    });
   };
   const std::size_t possible =
       facts.cluster ? std::min<std::size_t>(facts.cluster->storing_members, health.replicas) : 1;
@@ -127,7 +128,11 @@ boost::json::object verdict_on(const NodeFacts& facts, std::span<const Problem> 
   for (const Problem& problem : problems) {
     if (problem.kind() == ProblemKind::kNodeOffline) offline.push_back(problem.subject);
   }
-  if (std::ranges::any_of(problems, endangers_music))
+  const bool lacks_songs = facts.health && facts.health->unavailable.count > 0;
+  const auto is_dead_disk = [lacks_songs](const Problem& one) {
+    return lacks_songs && one.kind() == ProblemKind::kFolderOffline;
+  };
+  if (std::ranges::any_of(problems, endangers_music) || std::ranges::any_of(problems, is_dead_disk))
     return safety_verdict("at_risk", core::message("safety_at_risk", "Some of your music is at risk."));
   if (std::ranges::any_of(problems,
                           [&](const Problem& one) { return needs_attention(one, !offline.empty()); }))
@@ -136,6 +141,15 @@ boost::json::object verdict_on(const NodeFacts& facts, std::span<const Problem> 
     return safety_verdict("attention",
                           core::message("safety_other_folder", "The folder {} on {} needs attention.",
                                         core::json_text(*folder, "path"), core::json_text(*folder, "node")));
+  }
+  for (const auto& folder : folders) {
+    const auto node = core::json_text(folder, "node"), verdict = core::json_text(folder, "verdict");
+    const bool is_unfinished = lacks_songs || (!verdict.empty() && verdict != "backed_up");
+    const bool is_member = facts.cluster && std::ranges::count(facts.cluster->network.members, node,
+                                                               &core::NetworkMember::name) > 0;
+    if (is_member && is_unfinished && !core::json_flag(folder, "online") &&
+        std::ranges::count(offline, node) == 0)
+      offline.push_back(node);
   }
   if (offline.empty()) return verdict_on_copies(facts, folders);
   return safety_verdict("waiting",

@@ -175,8 +175,7 @@ class CoverageTally {
     if (file.corrupt) name(result_.corrupt, file);
     if (file.suspect) name(result_.suspect, file);
     file.deleted = known.deleted;
-    if (file.deleted) name(result_.deleted, file);
-    if (file.deleted && known.until != core::WallTime()) deletions_.push_back(known.until);
+    if (file.deleted) deletions_.emplace_back(known.until, &path);
     if (file.state.coverage != Coverage::kMissing) result_.bytes_needed += file.size;
     count(std::move(file));
   }
@@ -194,19 +193,15 @@ class CoverageTally {
              std::nullopt});
     }
     for (auto& without_entry : changed_) result_.files.push_back(std::move(without_entry.second));
-    for (auto* files : {&result_.files, &result_.corrupt.files, &result_.suspect.files, &result_.gaps.files,
-                        &result_.deleted.files})
+    for (auto* files : {&result_.files, &result_.corrupt.files, &result_.suspect.files, &result_.gaps.files})
       std::ranges::sort(*files, {}, &FolderCoverage::File::path);
-    std::ranges::sort(deletions_);
-    for (auto first = deletions_.begin(); first != deletions_.end(); ++first) {
-      const auto last = std::upper_bound(first, deletions_.end(), *first + std::chrono::days(1));
-      result_.deleted_in_a_day = std::max(result_.deleted_in_a_day, static_cast<std::uint64_t>(last - first));
-    }
+    count_deletions();
     return std::move(result_);
   }
 
  private:
   using Songs = std::span<const library::Backup::Song>;
+  using Deletion = std::pair<core::WallTime, const std::string*>;  ///< the path is in the listing
 
   FileCoverage state_of(const KnownFile& known, Songs songs, const library::Backup::File* held,
                         bool is_empty) const {
@@ -234,6 +229,17 @@ class CoverageTally {
     result_.largest_left = std::max(result_.largest_left, file.size);
   }
 
+  void count_deletions() {
+    std::ranges::stable_sort(deletions_, std::greater(), &Deletion::first);
+    auto last = deletions_.begin();
+    for (auto first = last; first != deletions_.end(); ++first) {
+      name(result_.deleted, {.path = *first->second, .deleted = true});
+      if (first->first == core::WallTime()) continue;  // an earlier release kept no time
+      while (last != deletions_.end() && first->first - last->first <= std::chrono::days(1)) ++last;
+      result_.deleted_in_a_day = std::max(result_.deleted_in_a_day, static_cast<std::uint64_t>(last - first));
+    }
+  }
+
   static void name(FolderCoverage::Named& named, const FolderCoverage::File& file) {
     if (named.count++ < FolderCoverage::kNamedMax) named.files.push_back(file);
   }
@@ -252,7 +258,7 @@ class CoverageTally {
   const library::Backup& backup_;
   std::map<std::size_t, SeenFile> seen_;                 ///< those that no entry has accounted for
   std::map<std::string, FolderCoverage::File> changed_;  ///< likewise
-  std::vector<core::WallTime> deletions_;
+  std::vector<Deletion> deletions_;
   const bool with_files_;
   std::size_t next_song_ = 0, next_file_ = 0;
   FolderCoverage result_;

@@ -107,11 +107,12 @@ std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const Fol
   if (have_many_vanished(coverage)) {
     notices.push_back(
         {"vanished",
-         core::message(
-             "folder_notice_vanished",
-             "Files that have vanished from the folder: {} ({}). “kadenza folder restore {}” writes "
-             "them back. If you meant to delete them, run “kadenza folder prune {} --all”.",
-             coverage.deleted.count, first_paths(coverage.deleted), settings.id, settings.id)});
+         core::message("folder_notice_vanished",
+                       "Files that have vanished from the folder: {} (the latest: {}). “kadenza folder "
+                       "restore {}” writes back those that have a backup. "
+                       "If you meant to delete every one, “kadenza folder prune {} --all” ends their backup; "
+                       "add --dry-run to see the list first.",
+                       coverage.deleted.count, first_paths(coverage.deleted), settings.id, settings.id)});
   }
   if (coverage.old_tags.dropping) {
     notices.push_back({"dropping_old_tags",

@@ -83,6 +83,17 @@ TEST_F(DoctorChecks, SleepingLaptopsAreNoProblem) {
   cluster_.without_replicas = {node(2), node(3)};
   cluster_.versions = {{node(1), "1.0.0"}};
   EXPECT_EQ(problems(), "");
+  facts_.health->unavailable.count = 1;
+  facts_.health->nodes.emplace_back().stores = false;
+  EXPECT_EQ(problems(), "warning songs_unavailable");
+}
+
+TEST_F(DoctorChecks, DeletingAFileWithoutABackupIsShownButNotTold) {
+  facts_.health->lost.count = facts_.folders.deleted_without_copy = 1;
+  EXPECT_EQ(problems(), "error songs_lost");
+  EXPECT_FALSE(diagnose(facts_).front().is_told);
+  facts_.health->lost.count = 2;
+  EXPECT_TRUE(diagnose(facts_).front().is_told);
 }
 
 TEST_F(DoctorChecks, NeedsAnIssuerOnline) {

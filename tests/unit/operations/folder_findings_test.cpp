@@ -70,6 +70,14 @@ TEST_F(FolderProblems, AFewDeletedAlbumsAreNoProblem) {
   EXPECT_TRUE(finding(ProblemKind::kFilesVanished).is_problem());
 }
 
+TEST_F(FolderProblems, NoBackupIsPromisedForFilesThatHaveNone) {
+  coverage_.deleted.count = coverage_.deleted_in_a_day = 200;
+  EXPECT_FALSE(finding(ProblemKind::kFilesVanished).risk);
+  coverage_.counts[static_cast<std::size_t>(services::folders::Coverage::kMissing)].files = 200;
+  EXPECT_EQ(finding(ProblemKind::kFilesVanished).risk.value_or("").id(), "risk_no_earlier_versions");
+  EXPECT_EQ(finding(ProblemKind::kFilesVanished).command, "");
+}
+
 TEST_F(FolderProblems, AnOfflineFolderStaysSoUntilItsFirstScanEnds) {
   folder_.progress.last_scan.reset();
   EXPECT_EQ(finding(ProblemKind::kFolderOffline).severity, Finding::Severity::kUnknown);

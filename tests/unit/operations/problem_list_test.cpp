@@ -111,15 +111,47 @@ TEST_F(ProblemHistory, AWarningThatBecomesAnErrorIsToldOnceMore) {
   EXPECT_EQ(check(hours(1), {critical}), "");
 }
 
-TEST_F(ProblemHistory, AFlappingDiskIsToldTwiceADay) {
+TEST_F(ProblemHistory, AFlappingDiskGetsNoFalseAllClear) {
   const auto failed = found(ProblemKind::kDiskFailed);
-  int messages = 0;
-  for (int step = 0; step < 24 * 6; ++step)
-    messages +=
-        check(minutes(10), step % 3 < 2 ? std::vector{failed} : std::vector<Finding>()).empty() ? 0 : 1;
-  EXPECT_EQ(messages, 4);
-  check({}, {failed});
-  EXPECT_NE(check(hours(1), {failed}), "");
+  std::vector<std::string> titles;
+  for (int step = 0; step < 3 * 24 * 6; ++step) {
+    const auto title = check(minutes(10), step % 3 < 2 ? std::vector{failed} : std::vector<Finding>());
+    if (!title.empty()) titles.push_back(title);
+  }
+  EXPECT_THAT(titles,
+              ::testing::ElementsAre(HasSubstr("failed"), HasSubstr("resolved"), HasSubstr("failed")));
+  restart();
+  EXPECT_EQ(check(hours(5), {}), "");
+  EXPECT_THAT(check(hours(1), {}), HasSubstr("resolved"));
+}
+
+TEST_F(ProblemHistory, MoreFilesAreToldOnceADay) {
+  auto vanished = found(ProblemKind::kFilesVanished);
+  vanished.amount = 100;
+  check({}, {vanished});
+  EXPECT_NE(check(hours(4), {vanished}), "");
+  vanished.amount = 5000;
+  EXPECT_EQ(check(hours(1), {vanished}), "");
+  restart();
+  EXPECT_THAT(check(days(1), {vanished}), HasSubstr("vanished"));
+  vanished.amount = 100;
+  EXPECT_EQ(check(days(1), {vanished}), "");
+  vanished.amount = 200;
+  EXPECT_THAT(check(days(1), {vanished}), HasSubstr("vanished"));
+}
+
+TEST_F(ProblemHistory, AnEndIsNoAllClearBesideANewProblem) {
+  const auto stuck = found(ProblemKind::kBackupStuck);
+  check({}, {stuck});
+  check(days(1), {stuck});
+  EXPECT_EQ(check(hours(1), {found(ProblemKind::kFilesLost)}), "Kadenza on home: Resolved: 1. Still open: 1");
+}
+
+TEST_F(ProblemHistory, RemovingTheOnlyFriendIsNoAllClear) {
+  const auto offline = found(ProblemKind::kNodeOffline);
+  check({}, {offline});
+  check(days(3), {offline});
+  EXPECT_THAT(next_notification({}, sent_, voice_, now_, true).value().title, HasSubstr("no backup"));
 }
 
 TEST_F(ProblemHistory, OtherWarningsAreOnlyShown) {

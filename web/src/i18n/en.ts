@@ -565,7 +565,7 @@ export const messages = {
   'files.changed.run': 'To bring the earlier audio back, run this on the host of {node}',
   'files.deleted': 'Deleted',
   'files.deleted.count': { one: '{n} deleted file', other: '{n} deleted files' },
-  'files.deleted.about': 'If you deleted them on purpose, there is nothing to do.',
+  'files.deleted.about': 'They stay in the backup until you prune the folder.',
   'files.deleted.run': 'To restore, run this on the host of {node}',
   'files.unnamed': { one: '{n} more file is not listed here.', other: '{n} more files are not listed here.' },
   'files.owner_only': 'Only {user}, who owns the folder, can accept changes.',

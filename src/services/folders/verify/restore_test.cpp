@@ -32,10 +32,12 @@ struct TestedFile {
 };
 
 std::unexpected<core::Error> test_needs_nodes() {
-  return core::fail(core::Errc::kUnavailable,
-                    core::message("restore_test_nodes_offline",
-                                  "The restore test needs the other nodes, and some are offline. Try again "
-                                  "when they are back."));
+  return core::fail(
+      core::Errc::kUnavailable,
+      core::message(
+          "restore_test_nodes_offline",
+          "The restore test needs the other nodes, and one of them or its disk is offline. “kadenza doctor” "
+          "says which."));
 }
 
 /// Leaves out the files whose hash is unknown, which the status reports.
@@ -66,7 +68,7 @@ Task<Result<bool>> compare_lists(const Context& context, RemoteBackup& remote, s
   co_return co_await file_lists::visit_files(remote, std::move(id), note, deadline);
 }
 
-/// Sets TestedFile::copied. False if a node did not answer.
+/// Sets TestedFile::copied, and never clears it. False if a node did not answer.
 Task<Result<bool>> find_copies(const Context& context, std::string id, std::vector<TestedFile>& files) {
   std::vector<library::FileSong> held;
   held.reserve(files.size());
@@ -76,7 +78,8 @@ Task<Result<bool>> find_copies(const Context& context, std::string id, std::vect
                                                                              std::move(id), std::move(held)));
   if (backup.copies_wanted == 0) co_return core::fail(core::Errc::kConflict, no_other_node());
   if (std::ranges::none_of(backup.nodes, &core::NodeHealth::counted)) co_return test_needs_nodes();
-  for (std::size_t i = 0; i < files.size(); ++i) files[i].copied = backup.files[i].copies > 0;
+  for (std::size_t i = 0; i < files.size(); ++i)
+    files[i].copied = files[i].copied || backup.files[i].copies > 0;
   co_return backup.complete;
 }
 
@@ -107,10 +110,11 @@ Task<Result<void>> fetch_files(RemoteBackup& remote, std::string id, std::vector
     const core::Hold hold{file->held.id, id};
     const RemoteBackup::File wanted{hold.id(file->held.audio), file->held.audio, file->held.size};
     const auto fetched = co_await remote.fetch(wanted, in_background);
-    if (fetched) {
+    // A node may still read a deleted file that it has open.
+    if (fetched && file->copied) {
       ++result.restored;
       result.restored_bytes += wanted.size;
-    } else if (fetched.error().code == core::Errc::kNotFound || !file->copied) {
+    } else if (!file->copied || fetched.error().code == core::Errc::kNotFound) {
       result.failed_paths.push_back(file->path);
     } else {
       co_return test_needs_nodes();
@@ -135,11 +139,17 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
   auto files = files_to_test(folder.list->known(), request.complete_through);
   KADENZA_CO_TRY(const bool all_counted, co_await find_copies(context, id, files));
   KADENZA_CO_TRY(const bool all_listed, co_await compare_lists(context, remote, id, files));
+  // The nodes are counted one after another, so a copy that was moving may have been missed.
+  if (std::ranges::any_of(files, [](const TestedFile& file) { return file.expected && !file.copied; }))
+    KADENZA_CO_TRY_VOID(co_await find_copies(context, id, files));
 
   RestoreTestResult result;
   std::vector<const TestedFile*> unlisted, doubtful, restorable;
   std::uint64_t without_copy = 0;
   const auto& known = folder.list->known();
+  result.pending = static_cast<std::uint64_t>(std::ranges::count_if(known.files(), [](const auto& entry) {
+    return !entry.second.deleted && entry.second.gap != KnownFile::Gap::kNone;
+  }));
   for (const TestedFile& file : files) {
     const KnownFile* now = known.find(file.path);
     if (now == nullptr || now->deleted ||
@@ -151,7 +161,6 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
     } else if (!file.listed) {
       unlisted.push_back(&file);
     } else if (!file.copied || std::ranges::count(request.failed_paths, file.path) > 0) {
-      // The nodes are counted one after another, so a copy that was moving may have been missed.
       without_copy += file.copied ? 0 : 1;
       if (doubtful.size() < kSampleFilesMax) doubtful.push_back(&file);
     } else {
