@@ -4,7 +4,8 @@ import re
 from pathlib import Path
 
 import pytest
-from retention.world import Refused, command, control, trash, wait_for_none
+from retention.pool import digest, flac
+from retention.world import Refused, command, control, items, trash, wait_for_none
 from test_holds import album, back_up, check_restore, hashes, scan, wait_equal
 
 
@@ -148,6 +149,34 @@ def test_a_consent_that_waits_for_a_node_covers_no_later_retag(world):
     world.start(cleo)
     wait_for_none(lambda: is_dropping(ana), "the consent ends")
     assert sorted(entry["hash"] for entry in trash(ana)) == stored(ben, good) == hashes(good)
+
+
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("numbers", [(2, 3, 4, 5), (2, 1, 4, 3)], ids=["shifted", "swapped"])
+def test_songs_follow_retagged_files_that_take_each_others_names(world, numbers):
+    def numbered(tracks, **tags):
+        return {f"Tides/{track}.flac":
+                flac(seed, title=f"Song {seed}", artist="Ana", album="Tides", track=track, **tags)
+                for seed, track in enumerate(tracks, 10)}
+
+    def songs():
+        return {song["id"]: (song["track"], song["audio_hash"]) for song in items(ana, "/songs")}
+
+    ana, ben = world.join(), world.join()
+    back_up(ana, old := numbered((1, 2, 3, 4)))
+    ids = sorted(before := songs(), key=before.get)
+    new = numbered(numbers, genre="Folk")
+    world.stop(ana)  # so that one scan finds all the changes
+    for path in old:
+        (ana.disk.root / path).unlink()
+    for path, content in new.items():
+        ana.disk.write(path, content)
+    world.start(ana)
+    back_up(ana, {})
+    assert songs() == dict(zip(ids, zip(numbers, map(digest, new.values()))))
+    command(ana, "folder", "drop-old-tags", "--yes")
+    wait_for_none(lambda: stored(ana, old) + stored(ben, old), "the old versions are deleted")
+    check_restore(world, ben, ana, new)
 
 
 @pytest.mark.full

@@ -314,6 +314,27 @@ Task<Result<core::TagOverrides>> GroupImport::overrides_for(const Song& song) {
   co_return overrides;
 }
 
+/// Whether this scan will list other audio than `stream` at `path`. A damaged file keeps its entry, and so
+/// its song.
+Task<bool> GroupImport::has_new_occupant(std::string path, core::Digest stream) {
+  const auto* known = folder_.list->known().find(path);
+  const auto directory = scan_.walk.changed.find(rules::ingest::folder_of(path));
+  if (known == nullptr || is_cue_image(*known) || directory == scan_.walk.changed.end() ||
+      scan_.skipped.contains(path))
+    co_return false;
+  const auto is_it = [&path](const WalkedFile& file) { return file.seen.path == path; };
+  const auto file = std::ranges::find_if(directory->second, is_it);
+  if (file == directory->second.end() || !file->changed || file->seen.stamp == known->stamp) co_return false;
+
+  const auto checked = co_await scan_.damage.open(folder_, file->seen, core::owner_key(scan_.owner));
+  if (!checked || checked->suspect || checked->media_error) co_return false;
+  core::TagOverrides any_tags;
+  any_tags.title = any_tags.artist = "unknown";
+  const auto deadline = context_.clock.now() + kFileTimeout;
+  const auto examined = co_await checked->opened->examine(std::move(any_tags), deadline);
+  co_return examined && examined->record.song.stream.value_or(stream) != stream;
+}
+
 /// A file may have moved after the walk, or from outside its scope, so candidates are looked up again.
 Task<std::vector<core::PreviousFile>> GroupImport::previous_files(std::string path, core::Digest stream) {
   PathSet candidates, gone;
@@ -333,6 +354,17 @@ Task<std::vector<core::PreviousFile>> GroupImport::previous_files(std::string pa
     }
   };
   co_await core::run_on(context_.disk, std::move(look));
+  // When files take each other's names, the list has a song at its old path until that path is filed too.
+  const auto was_here = [&stream](const core::PreviousFile& was) {
+    return was.relation == core::PreviousFile::Relation::kSamePath && was.identity.stream == stream;
+  };
+  if (std::ranges::none_of(previous, was_here)) {
+    for (const std::string& other : candidates) {
+      if (gone.contains(other)) continue;
+      const bool replaced = co_await has_new_occupant(other, stream);
+      if (replaced) gone.insert(other);
+    }
+  }
   co_return folder_.list->known().previous(path, stream, is_gone);
 }
 

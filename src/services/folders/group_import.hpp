@@ -37,6 +37,7 @@ class GroupImport {
   core::Task<core::Result<core::TagOverrides>> overrides_for(const Song& song);
   core::Task<core::Result<std::optional<core::Image>>> picture(std::size_t file);
   core::Task<std::vector<core::PreviousFile>> previous_files(std::string path, core::Digest stream);
+  core::Task<bool> has_new_occupant(std::string path, core::Digest stream);
   core::Task<bool> has_damaged_sidecar();
   std::uint64_t plan_hash(const std::vector<const Song*>& songs) const;
 
