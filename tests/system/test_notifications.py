@@ -147,9 +147,16 @@ def test_the_weekly_restore_test_finds_deleted_blobs(world, pair, inbox):
     wait_until(lambda: bob.json("/safety")["folders"][0].get("restore_test") == {"passed": passed}, "Bob sees it")
 
     control(ana, "uplink", paused=True)  # or he would copy them again at once
+    world.stop(ana)
+    world.stop(bob)
+    world.day += 7
+    world.start(bob)
+    # His daily scrub would find and repair the loss before her test does.
+    wait_until(lambda: re.search(r"^kadenza_scrub_passes_total 1", bob.get("/metrics").text, re.M), "he has scrubbed")
     for blob in bob.blobs().values():
         blob.unlink()
-    pass_hours(world, 7 * 24)
+    world.start(ana)
+    world.connect()
     _, text = assert_told(ana, inbox, "restore_test_failed")
     assert "no good copy: at least 3" in text and status(ana)["restore_test"]["passed"] == passed
     control(ana, "uplink", paused=False)
