@@ -525,7 +525,7 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
             selector));
   }
   if (const Restore* restore = restores_->find(found.listed.id);
-      !found.local && restore != nullptr && restore->needs_operator()) {
+      restore != nullptr && restore->needs_operator()) {
     co_return core::fail(
         Errc::kConflict,
         core::message("folder_forget_unrestored",
