@@ -210,6 +210,18 @@ def test_one_album_or_file_is_restored(world):
     assert "nothing at" in folder(ana, "restore", root / "Tide", expect=1)["error"]["detail"]
 
 
+def test_a_deleted_ignore_file_does_not_return_to_exclude_present_files(world):
+    bob, ana = world.join(), world.join()
+    rules, kept = {".kadenzaignore": b"Tides/\n"}, album("Other", 10)
+    back_up(ana, rules | kept)
+    (ana.disk.root / ".kadenzaignore").unlink()
+    kept |= album("Tides", 0)
+    scan(ana, kept)
+    wait_backed_up(ana)
+    assert world.restored(bob, "folder", "restore", ana.disk.id) == kept | {".kadenzaignore.deleted": b"Tides/\n"}
+    assert world.restored(bob, "folder", "restore", ana.disk.id, ".kadenzaignore") == rules
+
+
 def lose_the_machine(cluster, music):
     """Returns the folder's id and files."""
     bob, ana = cluster.grow(2)
@@ -351,6 +363,10 @@ def test_restoring_one_album_does_not_settle_another_ones_conflict(world):
     assert folder(ana, "restore", "--yes", expect=1)["conflicts"] == 1
     folder(ana, "restore", ana.disk.root / "Other")
     assert "restoring" in causes(ana)
+    for options in ([], ["--forget"]):
+        assert "not restored yet" in folder(ana, "remove", ana.disk.id, *options, expect=1)["error"]["detail"]
+    folder(ana, "restore", ana.disk.id, "--cancel")
+    folder(ana, "remove", ana.disk.id, "--forget")
 
 
 def test_a_copy_of_a_running_nodes_folder_is_not_offered_for_takeover(world, tmp_path):

@@ -11,6 +11,7 @@
 
 #include "core/holds.hpp"
 #include "core/sha256.hpp"
+#include "rules/ingest/ignore_rules.hpp"
 #include "services/file_lists/versions.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/changes/originals.hpp"
@@ -50,6 +51,21 @@ core::Message only_tracks_stored() {
 
 bool is_asked_for(std::string_view key, const BackupQuery& query) {
   return query.within.empty() || is_below(path_of_key(key), query.within);
+}
+
+/// Whether a deleted file would do harm under its name: by keeping a directory of that name from being
+/// restored, or as an ignore file that could take present files out of the backup.
+bool is_in_the_way(const rules::ingest::KnownFiles& known, const std::string& path,
+                   const BackupQuery& query) {
+  const auto& files = known.files();
+  const auto below = files.lower_bound(path + '/');
+  if (below != files.end() && below->first.starts_with(path + '/')) return true;
+  const std::string directory = path.substr(0, path.rfind('/') + 1);
+  const auto name = std::string_view(path).substr(directory.size());
+  if (path == query.within || std::ranges::count(rules::ingest::kIgnoreFileNames, name) == 0) return false;
+  for (auto at = files.lower_bound(directory); at != files.end() && at->first.starts_with(directory); ++at)
+    if (!at->second.deleted && !is_displaced(at->first)) return true;
+  return false;
 }
 
 void add_backup_entry(const std::string& path, const KnownFile& known, const BackupQuery& query,
@@ -343,10 +359,8 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
         }
       }
       if (query.originals && !query.suspect) continue;
-      // A deleted file must not keep a directory of its name from being restored.
-      const auto below = file.deleted ? files.lower_bound(path + '/') : files.end();
-      const bool is_in_the_way = below != files.end() && below->first.starts_with(path + '/');
-      add_backup_entry(is_in_the_way ? path + ".deleted" : path, file, query, listing, wanted);
+      const bool is_renamed = file.deleted && is_in_the_way(list->known(), path, query);
+      add_backup_entry(is_renamed ? path + ".deleted" : path, file, query, listing, wanted);
     }
     listing.complete = list.is_complete();
   }
