@@ -96,7 +96,10 @@ class FolderFindings {
     }
     if (!folder_.progress.last_scan || folder_.progress.problem) add(kFilesUnreadable, "/directories");
     // The time without progress starts again with each restart of either node.
-    if (folder_.verdict.state == Verdict::State::kInProgress && !past_.has_advanced) add(kBackupStuck);
+    const bool is_idle = folder_.verdict.state == Verdict::State::kInProgress && !past_.has_advanced;
+    const auto& causes = folder_.verdict.causes;
+    const bool is_only_paused = causes.size() == 1 && causes.front().kind == "paused";
+    if (is_idle || is_only_paused) add(kBackupStuck);
     if (folder_.coverage) return;
     for (const auto kind : {kFilesDamaged, kAudioChanged, kFilesVanished, kFilesUnreadable, kBackupPaused})
       add(kind);

@@ -105,6 +105,14 @@ bool is_news(const Problem& problem, const SentProblem& before, core::WallTime n
   return problem.amount > before.amount && std::chrono::abs(now - before.at) >= kGrowthPeriod;
 }
 
+/// Whether the problem with this id also ends when the other node is removed.
+bool is_about_another_node(std::string_view id) {
+  using enum ProblemKind;
+  const auto is = [id](ProblemKind kind) { return id.starts_with(kind_name(kind)); };
+  const bool is_own_disk = id.ends_with("/audio") || id.ends_with("/data");
+  return is(kNodeOffline) || is(kRestoreTestFailed) || ((is(kDiskFailed) || is(kDiskFull)) && !is_own_disk);
+}
+
 }  // namespace
 
 boost::json::value sent_problems_json(const SentProblems& sent) {
@@ -141,7 +149,7 @@ SentProblems sent_problems_from(const boost::json::value& saved) {
 std::optional<Notification> next_notification(std::span<const Problem> problems, SentProblems& sent,
                                               const OperatorVoice& voice, core::WallTime now, bool is_alone) {
   const bool missed_a_node = std::ranges::any_of(sent, [](const auto& entry) {
-    return !entry.second.is_resolved && entry.first.starts_with(kind_name(ProblemKind::kNodeOffline));
+    return !entry.second.is_resolved && is_about_another_node(entry.first);
   });
   const auto ended = take_ended(problems, sent, now);
   const bool reminds = std::ranges::any_of(problems, [&](const Problem& problem) {
@@ -183,7 +191,7 @@ std::optional<Notification> next_notification(std::span<const Problem> problems,
   }
   if (told.empty() && missed_a_node && is_alone) {
     const auto advice = core::message("notify_node_gone",
-                                      "The offline node has left the cluster, so every song has one copy. "
+                                      "The other node has left the cluster, so every song has one copy. "
                                       "Add a node with “kadenza cluster invite --friend NAME”.");
     return Notification{
         notification_title(core::message("notify_summary_alone", "Your music has no backup"), voice),

@@ -54,6 +54,14 @@ TEST_F(FolderProblems, OnlyProgressEndsAStuckBackup) {
   EXPECT_EQ(finding(ProblemKind::kBackupStuck).severity, Finding::Severity::kOk);
 }
 
+TEST_F(FolderProblems, APauseDoesNotEndAStuckBackup) {
+  folder_.verdict.state = services::folders::Verdict::State::kStuck;
+  folder_.verdict.causes.push_back({"paused", {}});
+  EXPECT_TRUE(std::ranges::any_of(folder_findings(folder_, past_), [](const Finding& one) {
+    return one.topic.kind == ProblemKind::kBackupStuck && one.severity == Finding::Severity::kUnknown;
+  }));
+}
+
 TEST_F(FolderProblems, ALoneNodeIsToldOnlyIfItHadABackup) {
   coverage_.backup_possible = false;
   EXPECT_TRUE(finding(ProblemKind::kBackupStuck).is_problem());

@@ -154,6 +154,16 @@ TEST_F(ProblemHistory, RemovingTheOnlyFriendIsNoAllClear) {
   EXPECT_THAT(next_notification({}, sent_, voice_, now_, true).value().title, HasSubstr("no backup"));
 }
 
+TEST_F(ProblemHistory, RemovingAFriendWhoseDiskFailedIsNoAllClear) {
+  for (const auto* key : {"attic", "audio"}) {
+    const auto failed = found(ProblemKind::kDiskFailed, key);
+    check({}, {failed});
+    check(days(1), {failed});
+    EXPECT_THAT(next_notification({}, sent_, voice_, now_, true).value().title,
+                HasSubstr(std::string_view(key) == "audio" ? "resolved" : "no backup"));
+  }
+}
+
 TEST_F(ProblemHistory, OtherWarningsAreOnlyShown) {
   const auto minor = found(ProblemKind::kOther),
              error = found(ProblemKind::kOther, "cellar", Finding::Severity::kError);
