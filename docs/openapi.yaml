@@ -331,6 +331,47 @@ paths:
       responses:
         "200": { description: The genre., content: { application/json: { schema: { $ref: "#/components/schemas/Genre" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/directories:
+    get:
+      summary: The root of each browsable library folder
+      description: By name, and at most 256. Changes show within a minute.
+      responses:
+        "200":
+          description: The roots.
+          content: { application/json: { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/DirectoryName" } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/directories/{id}:
+    get:
+      summary: A directory, with its subdirectories and then its songs
+      description: Each kind is sorted by name, with digits as numbers. A directory without a listed song below it does not exist.
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+        - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/cursor" }
+      responses:
+        "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/DirectoryPage" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/directories/{id}/songs:
+    get:
+      summary: The songs of a directory, followed by those of its subdirectories
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+        - { name: seed, in: query, description: Shuffles them. The same seed gives the same order on every page., schema: { type: integer, minimum: 0 } }
+        - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/cursor" }
+      responses:
+        "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Songs" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/directories:
+    get:
+      summary: The directories that have a file of the song, at most 100
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200":
+          description: The directories.
+          content: { application/json: { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/DirectoryWithPath" } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/totals:
     get:
       summary: What the library holds
@@ -1766,6 +1807,8 @@ components:
         corrupt: { $ref: "#/components/schemas/NamedFiles", description: Files that were damaged before their first scan. }
         restore_test: { $ref: "#/components/schemas/RestoreTest" }
         all_files: { type: boolean, description: Every file is backed up. }
+        browsable: { type: boolean, description: Every user can see its directories. }
+        label: { type: string, description: The name of its root for them; empty for the default. }
         companions: { type: boolean, description: "False if only songs are backed up, as in a folder that was added before 0.6.0." }
         watching: { type: boolean, description: False if only periodic scans find changes. }
         requested: { type: integer, description: Scans requested since the node started. }
@@ -2299,6 +2342,44 @@ components:
       type: object
       required: [name, song_count, album_count]
       properties: { name: { type: string }, song_count: { type: integer }, album_count: { type: integer } }
+    DirectoryName:
+      type: object
+      required: [id, name]
+      properties:
+        id: { type: string, description: "The same on every node, until the directory is renamed." }
+        name: { type: string }
+    Directory:
+      allOf:
+        - { $ref: "#/components/schemas/DirectoryName" }
+        - type: object
+          required: [song_count, duration_ms]
+          properties:
+            song_count: { type: integer, description: With those of its subdirectories. }
+            duration_ms: { type: integer }
+            cover_song: { $ref: "#/components/schemas/Id" }
+            cover_hash: { $ref: "#/components/schemas/Id" }
+            album_id: { type: string, description: If all its songs are on this album. }
+    DirectoryWithPath:
+      allOf:
+        - { $ref: "#/components/schemas/Directory" }
+        - type: object
+          required: [path]
+          properties: { path: { type: array, description: From the root to this directory., items: { $ref: "#/components/schemas/DirectoryName" } } }
+    DirectoryEntry:
+      type: object
+      description: Has `directory`, or `song` and `file`.
+      properties:
+        directory: { $ref: "#/components/schemas/Directory" }
+        song: { $ref: "#/components/schemas/Song" }
+        file: { type: string, description: The file's name. }
+        cue_track: { type: integer, description: The song's position in a CUE image. }
+    DirectoryPage:
+      allOf:
+        - { $ref: "#/components/schemas/DirectoryWithPath" }
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [items]
+          properties: { items: { type: array, items: { $ref: "#/components/schemas/DirectoryEntry" } } }
     AlbumDetail:
       allOf:
         - { $ref: "#/components/schemas/Album" }

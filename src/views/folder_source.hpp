@@ -12,6 +12,10 @@
 #include "core/ids.hpp"
 #include "core/task.hpp"
 
+namespace kadenza::core {
+class FolderTrees;
+}
+
 namespace kadenza::views {
 
 /// Of each kind in FolderSource::changes(), and in one accept_changed().
@@ -44,6 +48,9 @@ class FolderSource {
   virtual core::Task<core::Result<std::uint64_t>> accept_changed(std::string id,
                                                                  std::vector<std::string> paths,
                                                                  core::Principal by) = 0;
+
+  /// Of the browsable folders of all nodes.
+  virtual core::FolderTrees& trees() = 0;
 
   using SongFiles = std::vector<std::pair<std::string, core::SongId>>;
   /// The relative path of each song in the folders of all nodes, as far as their lists can be read.

@@ -4,6 +4,7 @@
 
 #include "views/accounts/account_routes.hpp"
 #include "views/corrections.hpp"
+#include "views/directories.hpp"
 #include "views/domain.hpp"
 #include "views/handlers.hpp"
 #include "views/ingest/routes.hpp"
@@ -91,6 +92,7 @@ std::span<const Route> routes() {
       all.insert(all.end(), some.begin(), some.end());
     };
     add(library_routes());
+    add(directory_routes());
     add(correction_routes());
     add(trash_routes());
     add(safety_routes());

@@ -35,12 +35,12 @@ namespace {
 
 struct FolderOptions {
   std::string folder, owner, id, encoding;
-  std::optional<std::string> at;
+  std::optional<std::string> at, label;
   std::vector<std::string> exclude;
   bool guess = false, release_copies = false, full = false, no_wait = false, files = false, all = false;
   bool no_guess = false, forget = false, all_files = false, no_all_files = false, check = false,
        confirmed = false, songs = false;
-  bool keep_old_tags = false;
+  bool keep_old_tags = false, browsable = false, no_browsable = false;
   RestoreOptions restore;
 };
 
@@ -106,6 +106,8 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
                              {"visible", std::filesystem::is_directory(path, ignored)}};
   if (options.guess || options.no_guess) params["guess"] = options.guess;
   if (options.all_files || options.no_all_files) params["all_files"] = options.all_files;
+  if (options.browsable || options.no_browsable) params["browsable"] = options.browsable;
+  if (options.label) params["label"] = valid_utf8(*options.label);
   if (!options.encoding.empty()) params["encoding"] = valid_utf8(options.encoding);
   boost::json::array exclude;
   for (const auto& pattern : options.exclude) exclude.emplace_back(valid_utf8(pattern));
@@ -511,6 +513,11 @@ void add_folder_command(CommandLine& line) {
   add->add_flag("--all-files", options->all_files,
                 tr("Back up every file, not only music and what belongs to it"));
   add->add_flag("--no-all-files", options->no_all_files, tr("Undo --all-files"))->excludes("--all-files");
+  add->add_flag("--browsable", options->browsable, tr("Show its directories and songs to every user"));
+  add->add_flag("--no-browsable", options->no_browsable, tr("Undo --browsable"))->excludes("--browsable");
+  add->add_option("--label", options->label,
+                  tr("The name under which users browse it (default: owner and node)"))
+      ->type_name(tr("NAME"));
   add->add_flag("--guess", options->guess, tr("Take missing names from the paths (default)"));
   add->add_flag("--no-guess", options->no_guess, tr("Refuse files without a title or artist"))
       ->excludes("--guess");

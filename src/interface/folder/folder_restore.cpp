@@ -110,6 +110,7 @@ const boost::json::value& restore_in(const boost::json::value& answer, const std
 void print_folder_options(const boost::json::value& plan, Console& console) {
   std::string options;
   if (core::json_flag(plan, "all_files")) options += " --all-files";
+  if (core::json_flag(plan, "browsable")) options += " --browsable";
   if (!core::json_flag(plan, "guess")) options += " --no-guess";
   if (const auto encoding = text_of(plan, "encoding"); !encoding.empty())
     options += " --encoding " + encoding;

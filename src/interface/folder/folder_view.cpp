@@ -221,8 +221,13 @@ void print_backup_scope(Console& console, const boost::json::value& folder) {
                            "them, will be "
                            "copied to the other nodes, unencrypted."))
               << '\n'
-              << tr("Leave files out with --exclude, or take one back with “kadenza folder erase”.") << '\n'
-              << std::flush;
+              << tr("Leave files out with --exclude, or take one back with “kadenza folder erase”.") << '\n';
+  if (core::json_flag(folder, "browsable"))
+    console.out
+        << tr("Every user can see the names of its directories and song files. Undo that with “kadenza "
+              "folder add PATH --no-browsable”.")
+        << '\n';
+  console.out << std::flush;
 }
 
 void print_folder_file(Console& console, const boost::json::value& file) {

@@ -156,6 +156,14 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
 
 }  // namespace
 
+LibraryFolders::LibraryFolders(std::unique_ptr<folders::FolderService> service,
+                               BackupMonitor::Options options, HostCommand host)
+    : service_(std::move(service)),
+      host_(std::move(host)),
+      monitor_(*service_, options),
+      trees_({service_->context().documents, service_->context().library, service_->context().clock,
+              service_->context().timers, service_->context().strand, service_->context().blocking}) {}
+
 void LibraryFolders::add_commands(distributed::control::ControlServer& control) {
   const std::array<std::pair<const char*, Method>, 14> methods{{{"add", &LibraryFolders::add},
                                                                 {"list", &LibraryFolders::list},
@@ -201,6 +209,7 @@ core::Task<void> LibraryFolders::start() {
 
 core::Task<void> LibraryFolders::stop() {
   co_await monitor_.stop();
+  co_await trees_.stop();
   auto run = [this] { return service_->stop(); };
   co_await core::await_on(service_->context().strand, std::move(run));
 }
@@ -346,6 +355,8 @@ boost::json::object LibraryFolders::folder_json(const folders::Folder& folder, s
                            {"state", kStates[static_cast<std::size_t>(now.state)]},
                            {"watching", now.watching},
                            {"all_files", now.settings.all_files},
+                           {"browsable", now.settings.browsable},
+                           {"label", now.settings.label},
                            {"companions", now.settings.companions},
                            {"requested", now.requested},
                            {"completed", now.completed}};
@@ -379,6 +390,8 @@ LibraryFolders::Answer LibraryFolders::add(boost::json::object params) {
   if (core::json_member(params, "encoding").is_string())
     request.encoding = core::json_text(params, "encoding");
   if (params.contains("all_files")) request.all_files = core::json_flag(params, "all_files");
+  if (params.contains("browsable")) request.browsable = core::json_flag(params, "browsable");
+  if (params.contains("label")) request.label = core::json_text(params, "label");
   if (params.contains("guess")) request.guess = core::json_flag(params, "guess");
   if (core::json_member(params, "exclude").is_array()) request.exclude = core::json_texts(params, "exclude");
   request.release_copies = core::json_flag(params, "release_copies");

@@ -14,6 +14,7 @@
 #include "distributed/control/control_server.hpp"
 #include "operations/folders/backup_monitor.hpp"
 #include "operations/host_command.hpp"
+#include "services/folder_trees/tree_cache.hpp"
 #include "services/folders/folder_service.hpp"
 #include "views/folder_source.hpp"
 
@@ -25,8 +26,7 @@ class LibraryFolders final : public views::FolderSource {
  public:
   /// Blocking.
   explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service,
-                          BackupMonitor::Options options = {}, HostCommand host = {})
-      : service_(std::move(service)), host_(std::move(host)), monitor_(*service_, options) {}
+                          BackupMonitor::Options options = {}, HostCommand host = {});
 
   /// Registers the folder commands. Call it before the control server starts.
   void add_commands(distributed::control::ControlServer& control);
@@ -36,6 +36,7 @@ class LibraryFolders final : public views::FolderSource {
   core::Task<core::Result<std::string>> report() override;
   core::Task<void> start_scan() override;
   core::Task<bool> is_scanning() override;
+  core::FolderTrees& trees() override { return trees_; }
   core::Task<SongFiles> song_files() override;
   core::Task<std::vector<views::FolderGauges>> gauges() override;
   core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) override;
@@ -81,6 +82,7 @@ class LibraryFolders final : public views::FolderSource {
   const std::unique_ptr<services::folders::FolderService> service_;
   const HostCommand host_;
   BackupMonitor monitor_;
+  services::folder_trees::TreeCache trees_;
   /// The cached result of the `folder.files` request that a client is paging through.
   std::string listed_id_;
   std::vector<services::folders::FolderCoverage::File> listed_files_;

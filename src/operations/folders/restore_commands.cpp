@@ -49,6 +49,7 @@ RestoreAnswer plan_restore(FolderService& service, boost::json::object params) {
   const auto& settings = options.settings;
   boost::json::object answer{{"lost", reader != Reader::kThisNode && reader != Reader::kOnline},
                              {"all_files", settings.all_files},
+                             {"browsable", settings.browsable},
                              {"guess", settings.guess},
                              {"encoding", settings.encoding},
                              {"erased", settings.erased_hashes.size()}};

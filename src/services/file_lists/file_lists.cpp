@@ -23,6 +23,12 @@ using rules::ingest::KnownFile;
 constexpr std::string_view kFoldersDocument = "library-folders";
 constexpr std::string_view kLeftOutField = "left_out";
 
+Task<Result<void>> write_shard_count(Store& store, std::string_view folder_id, std::uint32_t count,
+                                     core::Deadline deadline) {
+  Fields index{{std::to_string(count), ""}};
+  return write_fields(store, index_name(folder_id), std::move(index), deadline);
+}
+
 }  // namespace
 
 std::string folders_name() {
@@ -164,14 +170,13 @@ void FileList::erase(std::string_view path) {
 }
 
 Task<Result<void>> FileList::save(core::Deadline deadline) {
+  if (unsaved_.empty()) co_return Result<void>();
   while (!unsaved_.empty()) {
     const std::uint32_t shard = unsaved_.begin()->first;
     // First the index, so that no shard is written that a reader would not look for.
     if (shard > announced_shards_) {
       const std::uint32_t count = shards_;
-      Fields index;
-      index.emplace(std::to_string(count), "");
-      KADENZA_CO_TRY_VOID(co_await write_fields(store_, index_name(id_), std::move(index), deadline));
+      KADENZA_CO_TRY_VOID(co_await write_shard_count(store_, id_, count, deadline));
       announced_shards_ = count;
     }
     Fields fields;
@@ -188,6 +193,7 @@ Task<Result<void>> FileList::save(core::Deadline deadline) {
     for (const auto& field : fields) unsaved_.emplace(shard, field.first);
     co_return written;
   }
+  if (announces_changes_) (void)co_await write_shard_count(store_, id_, announced_shards_, deadline);
   co_return Result<void>();
 }
 

@@ -80,6 +80,8 @@ class FileList {
   bool is_saved(const std::string& path, std::uint32_t shard) const {
     return shard != saving_ && (unsaved_.empty() || !unsaved_.contains({shard, path}));
   }
+  /// Has each save() also touch the index, so that readers can poll one small document.
+  void announce_changes() { announces_changes_ = true; }
   /// Writes the pending changes. Those that cannot be written remain pending.
   core::Task<core::Result<void>> save(core::Deadline deadline);
 
@@ -92,7 +94,7 @@ class FileList {
   std::set<std::pair<std::uint32_t, std::string>> unsaved_;  ///< shard and path
   std::uint32_t shards_ = 0, announced_shards_ = 0, saving_ = 0;
   std::size_t last_shard_bytes_ = 0;
-  bool was_complete_ = false;
+  bool was_complete_ = false, announces_changes_ = false;
   std::vector<std::string> merged_;
 };
 

@@ -18,6 +18,7 @@
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
 #include "rules/ingest/encoding.hpp"
+#include "services/file_lists/options.hpp"
 #include "services/folders/access_advice.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/changes/originals.hpp"
@@ -90,6 +91,12 @@ FolderSettings with_exclusions_of(const FolderSettings& earlier, FolderSettings 
                                 earlier.erased_hashes.end());
   settings.shares_exclusions = earlier.shares_exclusions;
   return settings;
+}
+
+/// Does not wait for a scan, which shares no options while the folder is offline.
+Task<Result<void>> stop_showing(const FolderState& folder) {
+  if (!folder.settings.browsable || folder.taken_over) co_return Result<void>();
+  co_return co_await withdraw_browsable(folder.context, folder.settings.id);
 }
 
 Result<void> check_readable(const AddRequest& request) {
@@ -376,6 +383,13 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
                       kExclusionsMax));
   }
   settings.all_files = request.all_files.value_or(settings.all_files);
+  settings.browsable = request.browsable.value_or(settings.browsable);
+  settings.label = request.label.value_or(settings.label);
+  if (settings.label.size() > file_lists::kLabelBytesMax) {
+    co_return core::fail(Errc::kTooLarge,
+                         core::message("folder_label_limit", "The label is too long. Give at most {} bytes.",
+                                       file_lists::kLabelBytesMax));
+  }
   settings.guess = request.guess.value_or(settings.guess);
   settings.encoding = request.encoding.value_or(settings.encoding);
   if (!settings.encoding.empty()) KADENZA_CO_TRY_VOID(rules::ingest::check_encoding(settings.encoding));
@@ -422,6 +436,7 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
   if (const auto running = folders_.find(settings.path); running != folders_.end()) {
     const auto folder = running->second;
     const FolderSettings& old = folder->state().settings;
+    if (!settings.browsable) KADENZA_CO_TRY_VOID(co_await stop_showing(folder->state()));
     if (old == settings) {
       folder->request_scan(false, request.release_copies);
       co_return folder;
@@ -492,6 +507,7 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   const auto withdrawn = co_await folder->old_tags().set_consent(false);
   co_await folder->stop();
   KADENZA_CO_TRY_VOID(withdrawn);
+  KADENZA_CO_TRY_VOID(co_await stop_showing(state));
   auto clear = [&state] { state.cache.clear(); };
   co_await core::run_on(context_.blocking, std::move(clear));
   KADENZA_CO_TRY_VOID(co_await state.list.load());

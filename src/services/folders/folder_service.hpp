@@ -27,6 +27,8 @@ struct AddRequest {
   std::optional<std::string> encoding = {};              ///< likewise
   std::optional<bool> guess = {};                        ///< likewise
   std::optional<bool> all_files = {};                    ///< likewise
+  std::optional<bool> browsable = {};                    ///< likewise
+  std::optional<std::string> label = {};                 ///< likewise
   bool release_copies = false;
   bool visible = false;  ///< the caller sees the directory
   /// A restore is about to write folder `id` here. It replaces a folder that the node reads at `path`.

@@ -106,7 +106,9 @@ struct FolderState {
         settings(given),
         cache(shared.directory / (given.id + ".db")),
         watcher(given.path),
-        list(shared, given.id) {}
+        list(shared, given.id) {
+    if (given.browsable) list->announce_changes();
+  }
 
   std::string absolute(const std::string& path) const { return settings.path + '/' + path; }
   library::FolderFile file(const std::string& path) const { return {settings.path, path}; }

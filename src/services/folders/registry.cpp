@@ -44,6 +44,8 @@ core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::p
       }
       folder.erased_hashes = core::json_texts(entry, "erased_hashes");
       folder.shares_exclusions = core::json_flag(entry, "shares_exclusions");
+      folder.browsable = core::json_flag(entry, "browsable");
+      folder.label = core::json_text(entry, "label");
       folder.guess = entry.at("guess").as_bool();
       folder.configured = entry.at("configured").as_bool();
       folder.removed = entry.at("removed").as_bool();
@@ -74,6 +76,8 @@ core::Result<void> save_registry(const std::filesystem::path& file,
     for (const std::string& path : folder.erased) erased.emplace_back(boost::algorithm::hex(path));
     entry["erased_hashes"] = boost::json::array(folder.erased_hashes.begin(), folder.erased_hashes.end());
     entry["shares_exclusions"] = folder.shares_exclusions;
+    entry["browsable"] = folder.browsable;
+    entry["label"] = folder.label;
     entry["epoch"] = folder.epoch;
     entry["exclude"] = boost::json::array(folder.exclude.begin(), folder.exclude.end());
     entries.emplace_back(std::move(entry));

@@ -36,6 +36,8 @@ struct FolderSettings {
   std::vector<std::string> erased_hashes = {};  ///< the erased_path_hash() of what earlier readers erased
   /// `exclude` is replicated. An upgrade alone must not show it to friends.
   bool shares_exclusions = true;
+  bool browsable = false;
+  std::string label = {};  ///< the name of its root for those who browse it; may be empty
 
   friend bool operator==(const FolderSettings&, const FolderSettings&) = default;
 };

@@ -9,7 +9,7 @@ kadenza_library(kadenza_views_subsonic_requests HOT
 kadenza_library(kadenza_views_subsonic HOT
   SOURCES
     annotations.cpp archive.cpp authentication.cpp browsing.cpp call.cpp catalogue.cpp document.cpp entities.cpp jukebox.cpp
-    lists.cpp lyrics.cpp media.cpp playlists.cpp queue.cpp search.cpp serve.cpp sharing.cpp system.cpp transcode_decision.cpp
+    lists.cpp lyrics.cpp media.cpp music_folders.cpp playlists.cpp queue.cpp search.cpp serve.cpp sharing.cpp system.cpp transcode_decision.cpp
     unsupported.cpp zip_stream.cpp
   LINK kadenza_views kadenza_views_subsonic_requests PkgConfig::ICU PkgConfig::LIBARCHIVE)
 # dispatch() calls serve(), which uses the handlers of the REST API. CMake repeats static libraries that form a cycle.

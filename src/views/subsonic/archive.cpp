@@ -12,8 +12,11 @@
 
 #include "core/identity.hpp"
 #include "core/text.hpp"
+#include "rules/ingest/text.hpp"
 #include "views/attachment.hpp"
 #include "views/subsonic/catalogue.hpp"
+#include "views/subsonic/entities.hpp"
+#include "views/subsonic/music_folders.hpp"
 #include "views/subsonic/zip_stream.hpp"
 
 namespace kadenza::views::subsonic {
@@ -37,8 +40,9 @@ class ArchiveFolder {
  public:
   explicit ArchiveFolder(std::string name) : name_(archive_segment(std::move(name))) {}
 
-  void add(const core::Song& song, std::string stem) {
-    stem = archive_segment(std::move(stem));
+  /// `below`: empty, or segments that each end in a slash.
+  void add(const core::Song& song, std::string stem, const std::string& below = {}) {
+    stem = below + archive_segment(std::move(stem));
     const auto extension = core::file_extension(song.properties.format);
     auto path = fmt::format("{}/{}.{}", name_, stem, extension);
     for (int copy = 2; !taken_.insert(core::normalise(path)).second; ++copy)
@@ -79,10 +83,34 @@ core::Task<core::Result<ArchiveFolder>> playlist_folder(const Call& call, core::
   co_return folder;
 }
 
+core::Task<core::Result<ArchiveFolder>> directory_folder(const Call& call) {
+  const core::FolderTree& tree = *call.directory.tree;
+  const auto& top = *call.directory.directory;
+  if (tree.entries_below(top).size() > core::kPlaylistSongsMax)
+    co_return core::fail(core::Errc::kTooLarge, "This folder has too many songs. Choose one inside it.");
+  ArchiveFolder folder{std::string(tree.name_of(top))};
+  const auto depth = tree.path_to(top).size();
+  for (const auto& directory : tree.directories) {
+    if (directory.first < top.first || directory.own_end > top.end || directory.first == directory.own_end)
+      continue;
+    const auto path = tree.path_to(directory);
+    std::string below;
+    for (auto i = depth; i < path.size(); ++i) below += archive_segment(std::string(path[i]->name)) + '/';
+    KADENZA_CO_TRY(const auto songs,
+                   co_await songs_of(call.environment, tree.own_entries(directory), call.deadline()));
+    for (const auto& found : songs) {
+      const auto name = path_segment(entry_file_name(found.first, found.second));
+      folder.add(found.second, std::string(rules::ingest::stem_of(name)), below);
+    }
+  }
+  co_return folder;
+}
+
 core::Task<core::Result<ArchiveFolder>> list_folder(const Call& call, core::ItemRef item) {
   const auto timeout = call.deadline() - call.environment.clock.now();
   const auto permit = co_await call.environment.budgets.queries.acquire(timeout);
   if (!permit) co_return std::unexpected(overloaded());
+  if (call.directory.tree) co_return co_await directory_folder(call);
   const core::AlbumId album{item.id.bytes};
   const core::PlaylistId playlist{item.id.bytes};
   if (item.kind == core::ItemKind::kAlbum) co_return co_await album_folder(call, album);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Artists, albums and songs, by tag and by folder. The folders are artists that contain their albums.
+// Artists, albums and songs, by tag and by folder. In the whole library, the folders are artists and albums.
 #include <algorithm>
 #include <chrono>
 #include <limits>
@@ -9,31 +9,17 @@
 #include <string>
 #include <utility>
 
-#include <unicode/normalizer2.h>
-#include <unicode/uchar.h>
-#include <unicode/unistr.h>
-
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
 #include "views/subsonic/ids.hpp"
+#include "views/subsonic/music_folders.hpp"
 
 namespace kadenza::views::subsonic {
 namespace {
 
 constexpr std::string_view kIgnoredArticles = "The";
-
-/// The upper-case first letter without its accents; "#" for digits, signs and scripts without case.
-std::string index_letter(const core::Artist& artist) {
-  const std::string_view name = artist.sort_name.empty() ? artist.name : artist.sort_name;
-  auto text = icu::UnicodeString::fromUTF8(name.substr(0, U8_MAX_LENGTH));
-  UErrorCode status = U_ZERO_ERROR;
-  if (const auto* decomposer = icu::Normalizer2::getNFKDInstance(status))
-    text = decomposer->normalize(text, status);
-  const UChar32 letter = u_toupper(text.char32At(0));
-  std::string utf8;
-  return u_isupper(letter) != 0 ? icu::UnicodeString(letter).toUTF8String(utf8) : "#";
-}
+constexpr auto kMusicFoldersTimeout = std::chrono::seconds(5);
 
 Outcome write_index(Call& call, View view) {
   KADENZA_CO_TRY(auto artists, co_await list_artists(call, kWholeList));
@@ -45,7 +31,7 @@ Outcome write_index(Call& call, View view) {
   for (auto& artist : artists) {
     if (with_unknown_album.contains(artist.id)) artist.album_count += 1;
     if (artist.album_count == 0) continue;
-    auto& group = by_letter[index_letter(artist)];
+    auto& group = by_letter[index_letter(artist.sort_name.empty() ? artist.name : artist.sort_name)];
     group.push_back(std::move(artist));
   }
   call.out.list("index");
@@ -70,7 +56,9 @@ core::WallTime first_seen(std::uint64_t version, core::WallTime now) {
 }
 
 Outcome get_music_folders(Call& call) {
-  call.out.object("musicFolders").list("musicFolder").item().set("id", kMusicFolderId).set("name", "Music");
+  const auto folders = co_await music_folders(call, call.environment.clock.now() + kMusicFoldersTimeout);
+  call.out.object("musicFolders").list("musicFolder");
+  for (const auto& folder : folders) call.out.item().set("id", folder.number).set("name", folder.name).end();
   co_return core::Result<void>();
 }
 
@@ -78,11 +66,15 @@ Outcome get_indexes(Call& call) {
   KADENZA_CO_TRY(const auto known,
                  call.integer("ifModifiedSince", 0, std::numeric_limits<std::int64_t>::max()));
   KADENZA_CO_TRY(const auto totals, co_await call.library().totals(call.deadline()));
-  const auto modified =
-      first_seen(totals.version, call.environment.clock.wall_now()).time_since_epoch().count();
-  call.out.object("indexes").set("ignoredArticles", kIgnoredArticles).set("lastModified", modified);
+  auto changed = first_seen(totals.version, call.environment.clock.wall_now());
+  for (const auto& tree : call.folders) changed = std::max(changed, tree->built);
+  const auto modified = changed.time_since_epoch().count();
+  call.out.object("indexes").set("ignoredArticles", call.folders.empty() ? kIgnoredArticles : "");
+  call.out.set("lastModified", modified);
   if (known >= modified) co_return core::Result<void>();
-  co_return co_await write_index(call, View::kFolders);
+  if (call.folders.empty()) co_return co_await write_index(call, View::kFolders);
+  write_folder_index(call);
+  co_return core::Result<void>();
 }
 
 Outcome get_artists(Call& call) {
@@ -91,8 +83,12 @@ Outcome get_artists(Call& call) {
 }
 
 Outcome get_music_directory(Call& call) {
-  KADENZA_CO_TRY(const auto item, required_item(call));
   call.out.object("directory");
+  if (call.directory.tree) {
+    write_directory(call);
+    co_return core::Result<void>();
+  }
+  KADENZA_CO_TRY(const auto item, required_item(call));
   if (item.kind == core::ItemKind::kArtist) {
     const core::ArtistId id{item.id.bytes};
     KADENZA_CO_TRY(const auto detail, co_await find_artist(call, id));

@@ -8,11 +8,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/error.hpp"
 #include "core/listeners.hpp"
 #include "core/semaphore.hpp"
 #include "core/task.hpp"
+#include "views/directories.hpp"
 #include "views/environment.hpp"
 #include "views/request.hpp"
 #include "views/response.hpp"
@@ -33,6 +35,9 @@ struct Call : Parameters {
   /// False after the last.
   std::function<core::Task<core::Result<bool>>()> next_items = {};
   std::map<core::SongId, core::Digest> covers = {};  ///< filled by load_covers()
+  /// These two are filled by resolve_folders(). No folders means the whole library.
+  std::vector<std::shared_ptr<const core::FolderTree>> folders = {};
+  OpenDirectory directory = {};  ///< null unless `id` is a directory's
 
   core::MusicLibrary& library() const { return environment.library; }
   core::Listeners& listeners() const { return *environment.listeners; }

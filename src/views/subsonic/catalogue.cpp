@@ -7,26 +7,39 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 
 #include "core/date_added.hpp"
+#include "views/subsonic/music_folders.hpp"
 
 namespace kadenza::views::subsonic {
 namespace {
 
 /// Reads a window of a list in pages. An incomplete page is an error, because a syncing app would delete what
-/// it lacks.
+/// it lacks. With `filter`, the window counts only the items in the music folders of that call.
 template <class T, class Fetch>
-core::Task<core::Result<std::vector<T>>> read_window(Window window, Fetch fetch) {
+core::Task<core::Result<std::vector<T>>> read_window(Window window, Fetch fetch,
+                                                     const Call* filter = nullptr) {
   std::vector<T> items;
   core::PageRequest next;
-  next.offset = window.offset;
+  std::uint32_t to_skip = 0;
+  if (filter != nullptr && filter->folders.empty()) filter = nullptr;
+  if (filter != nullptr) {
+    to_skip = window.offset;
+  } else {
+    next.offset = window.offset;
+  }
   while (items.size() < window.count) {
-    next.limit = std::min(core::kPageLimitMax, window.count - static_cast<std::uint32_t>(items.size()));
+    const auto missing = window.count - static_cast<std::uint32_t>(items.size());
+    next.limit = filter != nullptr ? core::kPageLimitMax : std::min(core::kPageLimitMax, missing);
     KADENZA_CO_TRY(auto page, co_await fetch(next));
     if (page.partial)
       co_return core::fail(core::Errc::kUnavailable,
                            "This node is still loading the catalogue. Try again in a moment.");
+    if constexpr (!std::is_same_v<T, core::Genre>) {
+      if (filter != nullptr) to_skip -= keep_in_folders(*filter, page.items, {to_skip, missing});
+    }
     std::ranges::move(page.items, std::back_inserter(items));
     if (page.next.empty()) break;
     next.cursor = std::move(page.next);
@@ -120,7 +133,7 @@ core::Task<core::Result<std::vector<core::Song>>> list_songs(const Call& call, c
     request.page = page;
     return call.library().songs(request, call.deadline());
   };
-  return read_window<core::Song>(window, std::move(fetch));
+  return read_window<core::Song>(window, std::move(fetch), &call);
 }
 
 core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
@@ -132,6 +145,16 @@ core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
     return call.library().albums(request, call.deadline());
   };
   const bool lists_all = !request.genre && request.order != kYear && request.order != kRandom;
+  if (!call.folders.empty()) {
+    if (!lists_all) co_return co_await read_window<core::Album>(window, fetch, &call);
+    const Window from_start{0, window.offset + window.count};
+    KADENZA_CO_TRY(auto albums, co_await read_window<core::Album>(from_start, fetch, &call));
+    KADENZA_CO_TRY(auto unknown, co_await unknown_albums(call, std::nullopt));
+    for (auto& detail : unknown) albums.push_back(std::move(detail.album));
+    if (request.order == kNewest) std::ranges::stable_sort(albums, std::greater<>(), &core::Album::newest);
+    keep_in_folders(call, albums, window);
+    co_return albums;
+  }
   if (lists_all && request.order == kNewest) {
     KADENZA_CO_TRY(auto unknown, co_await unknown_albums(call, std::nullopt));
     // Each unknown album may push a real one from before the window into it.
@@ -162,7 +185,7 @@ core::Task<core::Result<std::vector<core::Artist>>> list_artists(const Call& cal
   auto fetch = [&call](const core::PageRequest& page) {
     return call.library().artists(page, call.deadline());
   };
-  return read_window<core::Artist>(window, fetch);
+  return read_window<core::Artist>(window, fetch, &call);
 }
 
 core::Task<core::Result<std::vector<core::Genre>>> list_genres(const Call& call) {

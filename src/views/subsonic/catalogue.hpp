@@ -36,7 +36,7 @@ using SongsById = std::unordered_map<core::SongId, core::Song>;
 /// Looks up songs by id, and omits those that the library lacks.
 core::Task<core::Result<SongsById>> find_songs(const Call& call, std::vector<core::SongId> ids);
 
-// The request's `page` is ignored.
+// The request's `page` is ignored. All but the genres are limited to the call's music folders.
 core::Task<core::Result<std::vector<core::Song>>> list_songs(const Call& call, core::SongListRequest request,
                                                              Window window);
 /// Unknown albums are sorted into the list of newest albums, and come last in the list by name. Random and

@@ -6,6 +6,9 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unicode/normalizer2.h>
+#include <unicode/uchar.h>
+#include <unicode/unistr.h>
 
 #include "core/date_added.hpp"
 #include "core/identity.hpp"
@@ -17,19 +20,6 @@
 namespace kadenza::views::subsonic {
 namespace {
 
-/// Changes with the picture, so that apps do not keep an old one.
-std::string cover_art_id(const std::string& item, const core::Digest& cover) {
-  return item + '_' + cover.text().substr(0, 8);
-}
-
-/// Apps store downloads under the path, so tags must not add or leave folders.
-std::string path_segment(std::string name) {
-  const auto is_special = [](char c) { return c == '/' || c == '\\' || static_cast<unsigned char>(c) < ' '; };
-  std::ranges::replace_if(name, is_special, '_');
-  if (name.starts_with('.')) name.front() = '_';
-  return name;
-}
-
 std::string display_path(const core::Song& song) {
   const core::Tags& tags = song.tags;
   std::string number = tags.track > 0 ? fmt::format("{:02} ", tags.track) : std::string();
@@ -38,6 +28,11 @@ std::string display_path(const core::Song& song) {
                      tags.album.empty() ? std::string(kUnknownAlbum) : path_segment(tags.qualified_album()),
                      number, path_segment(tags.qualified_title()),
                      core::file_extension(song.properties.format));
+}
+
+void write_marks(Document& out, const core::Annotation& annotation) {
+  if (annotation.starred) out.set("starred", *annotation.starred);
+  out.set_if_known("userRating", annotation.rating);
 }
 
 void write_genres(Document& out, const std::vector<std::string>& genres) {
@@ -121,21 +116,46 @@ void write_song_extensions(Document& out, const core::Song& song, std::string_vi
 
 }  // namespace
 
+std::string cover_art_id(const std::string& item, const core::Digest& cover) {
+  return item + '_' + cover.text().substr(0, 8);
+}
+
+std::string path_segment(std::string name) {
+  const auto is_special = [](char c) { return c == '/' || c == '\\' || static_cast<unsigned char>(c) < ' '; };
+  std::ranges::replace_if(name, is_special, '_');
+  if (name.starts_with('.')) name.front() = '_';
+  return name;
+}
+
+std::string index_letter(std::string_view name) {
+  auto text = icu::UnicodeString::fromUTF8(name.substr(0, U8_MAX_LENGTH));
+  UErrorCode status = U_ZERO_ERROR;
+  if (const auto* decomposer = icu::Normalizer2::getNFKDInstance(status))
+    text = decomposer->normalize(text, status);
+  const UChar32 letter = u_toupper(text.char32At(0));
+  std::string utf8;
+  return u_isupper(letter) != 0 ? icu::UnicodeString(letter).toUTF8String(utf8) : "#";
+}
+
+void write_star(Call& call, const core::ItemRef& item) {
+  write_marks(call.out, call.annotations->of(item));
+}
+
 void write_annotation(Call& call, const core::ItemRef& item) {
   const core::Annotation annotation = call.annotations->of(item);
-  if (annotation.starred) call.out.set("starred", *annotation.starred);
-  call.out.set_if_known("userRating", annotation.rating);
+  write_marks(call.out, annotation);
   if (item.kind == core::ItemKind::kArtist) return;
   call.out.set("playCount", annotation.plays);
   if (annotation.last_played && call.extended) call.out.set("played", *annotation.last_played);
 }
 
-void write_song(Call& call, const core::Song& song) {
+void write_song(Call& call, const core::Song& song, const std::optional<SongPlace>& place) {
   Document& out = call.out;
   const core::Tags& tags = song.tags;
   const std::string album_id = to_text(album_of(song));
   const std::string artist_id = to_text(song.artist_id());
-  out.set("id", song.id.text()).set("parent", album_id).set("isDir", false).set("title", tags.title);
+  out.set("id", song.id.text()).set("parent", place ? place->parent : album_id);
+  out.set("isDir", false).set("title", tags.title);
   out.set("album", tags.album.empty() ? kUnknownAlbum : std::string_view(tags.album))
       .set("artist", tags.artist);
   out.set("albumId", album_id).set("artistId", artist_id).set_if_known("track", tags.track);
@@ -147,7 +167,7 @@ void write_song(Call& call, const core::Song& song) {
   if (const core::Encoding* encoding = default_encoding(call, song))
     out.set("transcodedContentType", encoding->content_type).set("transcodedSuffix", encoding->extension);
   out.set("duration", whole_seconds(song.properties.duration)).set("bitRate", kbit_of(song));
-  out.set("path", display_path(song))
+  out.set("path", place ? place->path : display_path(song))
       .set("isVideo", false)
       .set("type", "music")
       .set("created", core::date_added(song));

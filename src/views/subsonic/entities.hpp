@@ -3,7 +3,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -29,10 +31,24 @@ core::Task<void> load_covers(Call& call, const Items& items) {
 }
 void write_cover_of(Call& call, const core::SongId& song);
 
+/// Changes with the picture, so that apps do not keep an old one.
+std::string cover_art_id(const std::string& item, const core::Digest& cover);
+/// Apps store downloads under the path, so names must not add or leave folders.
+std::string path_segment(std::string name);
+/// The upper-case first letter without its accents; "#" for digits, signs and scripts without case.
+std::string index_letter(std::string_view name);
+
+/// Where a song is shown in a real directory, instead of under its album.
+struct SongPlace {
+  std::string parent, path;
+};
+
 // These add fields to the object that is open in `call.out`. They need `call.annotations`.
-void write_song(Call& call, const core::Song& song);
+void write_song(Call& call, const core::Song& song, const std::optional<SongPlace>& place = std::nullopt);
 void write_album(Call& call, const core::Album& album, View view);
 void write_artist(Call& call, const core::Artist& artist, View view);
+/// With its rating, but without its plays.
+void write_star(Call& call, const core::ItemRef& item);
 void write_annotation(Call& call, const core::ItemRef& item);
 
 // These add a list to it.

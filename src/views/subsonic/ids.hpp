@@ -13,7 +13,7 @@ namespace kadenza::views::subsonic {
 // Subsonic ids are those of the REST API, so they are the same on every node. Albums, artists and playlists
 // get a prefix, because some endpoints take any kind in one parameter.
 
-/// The library is one music folder.
+/// The music folder that is the whole library.
 inline constexpr int kMusicFolderId = 1;
 
 std::string to_text(const core::ItemRef& item);

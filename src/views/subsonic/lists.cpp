@@ -13,6 +13,7 @@
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
 #include "views/subsonic/ids.hpp"
+#include "views/subsonic/music_folders.hpp"
 
 namespace kadenza::views::subsonic {
 namespace {
@@ -74,9 +75,11 @@ Outcome get_album_list(Call& call) {
   KADENZA_CO_TRY(const auto window, requested_window(call, "size"));
   std::vector<core::Album> albums;
   if (const auto order = personal_order(type)) {
-    const core::SelectionRequest request{core::ItemKind::kAlbum, *order, window.offset, window.count};
+    const auto read = call.folders.empty() ? window : kWholeList;
+    const core::SelectionRequest request{core::ItemKind::kAlbum, *order, read.offset, read.count};
     KADENZA_CO_TRY(auto selection, co_await call.listeners().select(call.who(), request, call.deadline()));
     albums = std::move(selection.albums);
+    keep_in_folders(call, albums, {window.offset - read.offset, window.count});
   } else {
     KADENZA_CO_TRY(auto request, album_request(call, type));
     KADENZA_CO_TRY(albums, co_await list_albums(call, std::move(request), window));
@@ -136,7 +139,7 @@ void stream_songs(Call& call, std::string_view name, std::vector<core::SongId> s
     while (next < ids.size() && page.songs.size() < kListSizeMax) page.songs.push_back(ids[next++]);
     KADENZA_CO_TRY(const auto found, co_await call.library().lookup(std::move(page), call.deadline()));
     for (const auto& song : found.songs) {
-      if (!song) continue;
+      if (!song || !is_in_folders(call, *song)) continue;
       call.out.item();
       write_song(call, *song);
       call.out.end();
@@ -154,10 +157,12 @@ Outcome get_starred(Call& call) {
   core::SelectionRequest request;
   request.kind = core::ItemKind::kArtist;
   KADENZA_CO_TRY(auto starred, co_await call.listeners().select(call.who(), request, call.deadline()));
+  keep_in_folders(call, starred.artists);
   co_await load_covers(call, starred.artists);
   write_artists(call, "artist", starred.artists, view);
   request.kind = core::ItemKind::kAlbum;
   KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));
+  keep_in_folders(call, starred.albums);
   write_albums(call, "album", starred.albums, view);
   if (auto songs = starred_songs(*call.annotations); songs.size() > core::kPlaylistSongsMax) {
     stream_songs(call, "song", std::move(songs));
@@ -165,6 +170,7 @@ Outcome get_starred(Call& call) {
   }
   request.kind = core::ItemKind::kSong;
   KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));
+  keep_in_folders(call, starred.songs);
   write_songs(call, "song", starred.songs);
   co_return core::Result<void>();
 }

@@ -88,6 +88,7 @@ Outcome stream(Call& call) {
 }
 
 Outcome download(Call& call) {
+  if (call.directory.tree) co_return co_await send_archive(call, {});
   KADENZA_CO_TRY(const auto item, required_item(call));
   if (item.kind != core::ItemKind::kSong) co_return co_await send_archive(call, item);
   const core::SongId id{item.id.bytes};

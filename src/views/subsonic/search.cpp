@@ -12,6 +12,7 @@
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
+#include "views/subsonic/music_folders.hpp"
 #include "views/subsonic/search_query.hpp"
 
 namespace kadenza::views::subsonic {
@@ -45,21 +46,29 @@ core::Task<core::Result<Hits>> list_everything(const Call& call, SearchWindows w
   Hits hits;
   KADENZA_CO_TRY(hits.artists, co_await list_artists(call, windows.artists));
   KADENZA_CO_TRY(hits.albums, co_await list_albums(call, std::move(albums), windows.albums));
-  KADENZA_CO_TRY(hits.songs, co_await list_songs(call, std::move(songs), windows.songs));
+  auto listing = call.folders.empty() ? list_songs(call, std::move(songs), windows.songs)
+                                      : songs_in_folders(call, windows.songs);
+  KADENZA_CO_TRY(hits.songs, co_await std::move(listing));
   co_return hits;
 }
 
-/// How many matches must be read for the window, at most `largest`.
-std::uint32_t end_of(Window window, std::uint32_t largest) {
-  return window.count == 0 || window.offset >= largest ? 0 : std::min(window.offset + window.count, largest);
+/// How many matches may have to be read for the window, at most `largest`.
+std::uint32_t end_of(const Call& call, Window window, std::uint32_t largest) {
+  if (window.count == 0 || window.offset >= largest) return 0;
+  return call.folders.empty() ? std::min(window.offset + window.count, largest) : largest;
 }
 
-/// Appends the matches that lie in the window; `first` is the rank of the first one.
+/// Appends the matches that lie in the window, and moves its offset past those before it.
 template <class T>
-void take_matches(std::vector<core::Match<T>>& matches, std::size_t first, Window window,
+void take_matches(const Call& call, std::vector<core::Match<T>>& matches, Window& window,
                   std::vector<T>& out) {
   for (auto& match : matches) {
-    if (first++ >= window.offset && out.size() < window.count) out.push_back(std::move(match.item));
+    if (!is_in_folders(call, match.item)) continue;
+    if (window.offset > 0) {
+      --window.offset;
+    } else if (out.size() < window.count) {
+      out.push_back(std::move(match.item));
+    }
   }
 }
 
@@ -67,19 +76,19 @@ core::Task<core::Result<Hits>> find_hits(const Call& call, std::string query, Se
   if (query.empty()) co_return co_await list_everything(call, windows);
   core::SearchRequest request;
   request.query = std::move(query);
-  request.artists = end_of(windows.artists, core::kPageLimitMax);
-  request.albums = end_of(windows.albums, core::kPageLimitMax);
-  const std::uint32_t songs_end = end_of(windows.songs, kSearchResultsMax);
+  request.artists = end_of(call, windows.artists, core::kPageLimitMax);
+  request.albums = end_of(call, windows.albums, core::kPageLimitMax);
+  const std::uint32_t songs_end = end_of(call, windows.songs, kSearchResultsMax);
   Hits hits;
   for (std::uint32_t read = 0;;) {
     request.songs = std::min(songs_end - read, core::kPageLimitMax);
     KADENZA_CO_TRY(auto results, co_await call.library().search(request, call.deadline()));
     if (results.partial) hits.partial = results.reason;
-    take_matches(results.artists, 0, windows.artists, hits.artists);
-    take_matches(results.albums, 0, windows.albums, hits.albums);
-    take_matches(results.songs, read, windows.songs, hits.songs);
+    take_matches(call, results.artists, windows.artists, hits.artists);
+    take_matches(call, results.albums, windows.albums, hits.albums);
+    take_matches(call, results.songs, windows.songs, hits.songs);
     read += static_cast<std::uint32_t>(results.songs.size());
-    if (read >= songs_end || results.next.empty()) co_return hits;
+    if (read >= songs_end || hits.songs.size() == windows.songs.count || results.next.empty()) co_return hits;
     request.cursor = std::move(results.next);
     request.artists = request.albums = 0;
   }

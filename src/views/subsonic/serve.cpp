@@ -18,6 +18,7 @@
 #include "views/paged_body.hpp"
 #include "views/subsonic/authentication.hpp"
 #include "views/subsonic/endpoints.hpp"
+#include "views/subsonic/music_folders.hpp"
 
 namespace kadenza::views::subsonic {
 namespace {
@@ -167,6 +168,7 @@ Outcome run_handler(Call& call, const Endpoint& endpoint) {
     co_return core::fail(core::Errc::kInvalidArgument, "This endpoint changes data. Use GET or POST.");
   }
   if (endpoint.kind == Endpoint::Kind::kWrite) KADENZA_CO_TRY_VOID(call.environment.check_writable());
+  KADENZA_CO_TRY_VOID(co_await resolve_folders(call, endpoint));
   if (endpoint.kind != Endpoint::Kind::kList) co_return co_await endpoint.handler(call);
   KADENZA_CO_TRY(const auto permit, co_await call.begin_list());
   co_return co_await endpoint.handler(call);

@@ -6,7 +6,7 @@
 #include "views/folder_source.hpp"
 #include "views/handlers.hpp"
 #include "views/subsonic/endpoints.hpp"
-#include "views/subsonic/ids.hpp"
+#include "views/subsonic/music_folders.hpp"
 
 namespace kadenza::views::subsonic {
 namespace {
@@ -54,6 +54,7 @@ Outcome get_user(Call& call) {
   // Apps call this to sign in, which must not wait for other nodes.
   const auto soon = call.environment.clock.now() + std::chrono::seconds(1);
   const auto sharing = co_await call.listeners().share_policy(soon);
+  const auto folders = co_await music_folders(call, soon);
   call.out.object("user").set("username", call.who().login());
   for (const auto* granted :
        {"scrobblingEnabled", "streamRole", "downloadRole", "playlistRole", "commentRole", "jukeboxRole"})
@@ -62,7 +63,8 @@ Outcome get_user(Call& call) {
   for (const auto* denied :
        {"adminRole", "settingsRole", "coverArtRole", "podcastRole", "videoConversionRole"})
     call.out.set(denied, false);
-  call.out.set("uploadRole", call.who().role >= core::Role::kUploader).list("folder").value(kMusicFolderId);
+  call.out.set("uploadRole", call.who().role >= core::Role::kUploader).list("folder");
+  for (const auto& folder : folders) call.out.value(static_cast<int>(folder.number));
   co_return core::Result<void>();
 }
 

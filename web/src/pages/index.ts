@@ -21,6 +21,8 @@ const lazyPages: Record<string, Load> = {
   '/songs': browsing('Songs'),
   '/genres': browsing('Genres'),
   '/genre/{name}': browsing('Genre'),
+  '/folders': () => import('./Folders.svelte'),
+  '/folder/{id}': () => import('./Folder.svelte'),
   '/search': browsing('Search'),
   '/playlists': () => import('./Playlists.svelte'),
   '/playlist/new-smart': () => import('./SmartPlaylist.svelte'),

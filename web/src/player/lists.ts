@@ -9,9 +9,10 @@ import { attempt } from '../ui/attempt';
 import { player } from './player.svelte';
 import { inRandomOrder, lengthMax, restPageSize, type SongList } from './queue';
 
-const pageSizeMax = 500;
+export const pageSizeMax = 500;
 
-async function allPages(read: (cursor: string | null) => Promise<Page<Song>>): Promise<Song[]> {
+/** At most as many songs as a queue takes. */
+export async function allPages(read: (cursor: string | null) => Promise<Page<Song>>): Promise<Song[]> {
   const all: Song[] = [];
   let cursor: string | null = null;
   do {

@@ -2,6 +2,7 @@
 import ArrowUpFromLine from '@lucide/svelte/icons/arrow-up-from-line';
 import CloudOff from '@lucide/svelte/icons/cloud-off';
 import Disc from '@lucide/svelte/icons/disc-3';
+import Folder from '@lucide/svelte/icons/folder';
 import Heart from '@lucide/svelte/icons/heart';
 import History from '@lucide/svelte/icons/clock';
 import House from '@lucide/svelte/icons/house';
@@ -21,6 +22,7 @@ export const library = [
   { path: '/artists', label: 'nav.artists', icon: Mic, also: ['/artist/'] },
   { path: '/songs', label: 'nav.songs', icon: Music, also: [] },
   { path: '/genres', label: 'nav.genres', icon: Shapes, also: ['/genre/'] },
+  { path: '/folders', label: 'nav.folders', icon: Folder, also: ['/folder/'] },
   { path: '/stations', label: 'nav.stations', icon: Radio, also: [] },
   favorites,
   { path: '/history', label: 'nav.history', icon: History, also: [] },

@@ -3,6 +3,7 @@
   import Disc from '@lucide/svelte/icons/disc-3';
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import FileMusic from '@lucide/svelte/icons/file-music';
+  import Folder from '@lucide/svelte/icons/folder';
   import ListEnd from '@lucide/svelte/icons/list-end';
   import ListPlus from '@lucide/svelte/icons/list-plus';
   import ListStart from '@lucide/svelte/icons/list-start';
@@ -13,6 +14,7 @@
   import type { Song } from '../api/types';
   import CreditsItem from '../credits/CreditsItem.svelte';
   import EditItems from '../edit/EditItems.svelte';
+  import { hasBrowsableFolders } from '../folders/roots.svelte';
   import { bytes } from '../format';
   import { t } from '../i18n/index.svelte';
   import { creditsOf } from '../library/offline';
@@ -29,6 +31,8 @@
   import { toast } from './toasts.svelte';
 
   let { song, context = false, onremove }: { song: Song; context?: boolean; onremove?: () => void } = $props();
+
+  const hasFolders = hasBrowsableFolders();
 
   function queue(where: 'next' | 'last') {
     player.add([song], where);
@@ -53,6 +57,7 @@
   {#each creditsOf(song) as { id, name } (id)}
     <a role="menuitem" href="artist/{id}"><Mic size={18} /> {creditsOf(song).length > 1 ? name : t('song.to_artist')}</a>
   {/each}
+  {#if hasFolders.current}<a role="menuitem" href="folders?song={song.id}"><Folder size={18} /> {t('directory.go')}</a>{/if}
   <CreditsItem {song} />
   <hr />
   <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item: { type: 'song', id: song.id }, name: song.title })}>

@@ -21,12 +21,13 @@
     /** Called when an item is chosen: a card has not read its songs yet. */
     songs: () => Song[] | Promise<Song[]>;
     name: string;
-    item: ShareItem;
+    /** Without one, there is no radio and no share link. */
+    item?: ShareItem;
   }
   let { songs, name, item }: Props = $props();
 
   /** The menu is gone by the time that the songs arrive, so the props are read first. */
-  function withSongs(use: (all: Song[], title: string, shared: ShareItem) => unknown) {
+  function withSongs(use: (all: Song[], title: string, shared?: ShareItem) => unknown) {
     const [read, title, shared] = [songs(), name, item];
     void attempt(async () => use(await read, title, shared));
   }
@@ -37,19 +38,21 @@
     });
   const addToPlaylist = () => withSongs((all) => openDialog(import('../playlists/AddDialog.svelte'), { songs: all }));
   const saveZip = () =>
-    withSongs(async (all, title, { type }) => (await import('../library/zip')).saveZip(title, all, type === 'album'));
+    withSongs(async (all, title, shared) => (await import('../library/zip')).saveZip(title, all, shared?.type === 'album'));
 </script>
 
 <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
 <button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
 <button role="menuitem" onclick={addToPlaylist}><ListPlus size={18} /> {t('playlist.add')}</button>
-<button role="menuitem" onclick={() => startRadio(`${item.type}s`, item.id)}>
-  <Radio size={18} />
-  {t('radio.start')}
-</button>
-<button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item, name })}>
-  <Share size={18} />
-  {t('share.action')}
-</button>
+{#if item}
+  <button role="menuitem" onclick={() => startRadio(`${item.type}s`, item.id)}>
+    <Radio size={18} />
+    {t('radio.start')}
+  </button>
+  <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item, name })}>
+    <Share size={18} />
+    {t('share.action')}
+  </button>
+{/if}
 <ExplainedItem icon={FolderArchive} label={t('zip.save')} about={t('zip.about')} onclick={saveZip} />
 <hr />

@@ -11,6 +11,7 @@
 
 #include "core/json_getters.hpp"
 #include "core/sha256.hpp"
+#include "services/file_lists/options.hpp"
 #include "services/file_lists/shards.hpp"
 
 namespace kadenza::services::folders {
@@ -19,7 +20,6 @@ namespace {
 using core::Result;
 using core::Task;
 
-constexpr const char* kOptionsField = "options";
 constexpr std::size_t kOptionsBytesMax = 32U << 10U, kErasedHashLength = 16;
 /// A scan waits for this.
 constexpr auto kShareTimeout = std::chrono::seconds(2);
@@ -28,6 +28,8 @@ std::string encode_options(const FolderSettings& settings) {
   boost::json::object options{{"encoding", settings.encoding},     {"guess", settings.guess},
                               {"companions", settings.companions}, {"disc_images", settings.disc_images},
                               {"all_files", settings.all_files},   {"removed", settings.removed}};
+  if (settings.browsable) options["browsable"] = true;
+  if (!settings.label.empty()) options["label"] = settings.label;
   auto without_lists = boost::json::serialize(options);
   boost::json::array erased(settings.erased_hashes.begin(), settings.erased_hashes.end());
   for (const std::string& path : settings.erased) erased.emplace_back(erased_path_hash(path));
@@ -40,9 +42,7 @@ std::string encode_options(const FolderSettings& settings) {
 
 Task<Result<std::string>> encoded_options(const Context& context, std::string name, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto index, co_await context.documents.read(std::move(name), deadline));
-  const auto& fields = index.document.fields.entries();
-  const auto field = fields.find(std::string(kOptionsField));
-  co_return field == fields.end() ? std::string() : field->second.value.value_or("");
+  co_return file_lists::encoded_options_in(index.document);
 }
 
 }  // namespace
@@ -57,7 +57,18 @@ Task<Result<void>> share_options(const Context& context, FolderSettings settings
   const auto current = co_await encoded_options(context, name, context.clock.now() + kShareTimeout);
   if (current && *current == encoded) co_return Result<void>();
   file_lists::Fields fields;
-  fields.emplace(kOptionsField, encoded);
+  fields.emplace(file_lists::kOptionsField, encoded);
+  co_return co_await file_lists::write_fields(context.documents, name, std::move(fields), context.deadline());
+}
+
+Task<Result<void>> withdraw_browsable(const Context& context, std::string folder_id) {
+  const auto name = file_lists::index_name(folder_id);
+  KADENZA_CO_TRY(const auto index, co_await context.documents.read(name, context.deadline()));
+  auto options = file_lists::options_in(index.document);
+  if (!core::json_flag(options, "browsable")) co_return Result<void>();
+  options.get_object().erase("browsable");
+  file_lists::Fields fields;
+  fields.emplace(file_lists::kOptionsField, boost::json::serialize(options));
   co_return co_await file_lists::write_fields(context.documents, name, std::move(fields), context.deadline());
 }
 
@@ -77,6 +88,8 @@ Task<Result<SharedOptions>> shared_options(const Context& context, std::string f
   settings.companions = core::json_flag(options, "companions", true);
   settings.disc_images = core::json_flag(options, "disc_images", true);
   settings.all_files = core::json_flag(options, "all_files");
+  settings.browsable = core::json_flag(options, "browsable");
+  settings.label = core::json_text(options, "label");
   settings.removed = core::json_flag(options, "removed");
   co_return shared;
 }

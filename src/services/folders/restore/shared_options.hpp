@@ -15,6 +15,8 @@ std::string erased_path_hash(std::string_view path);
 
 /// Writes only if they differ from the replicated ones.
 core::Task<core::Result<void>> share_options(const Context& context, FolderSettings settings);
+/// Leaves the other options as they are.
+core::Task<core::Result<void>> withdraw_browsable(const Context& context, std::string folder_id);
 
 struct SharedOptions {
   FolderSettings settings;  ///< without id, path, owner and epoch

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "views/subsonic/music_folders.hpp"
+
+#include <array>
+#include <cstdint>
+#include <iterator>
+#include <map>
+#include <span>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/text.hpp"
+#include "rules/ingest/text.hpp"
+#include "views/subsonic/entities.hpp"
+#include "views/subsonic/ids.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+using core::FolderTree;
+
+/// Of one request, after directories have been replaced with their songs.
+constexpr std::size_t kResolvedIdsMax = 20'000;
+
+/// What an endpoint does with the id of a directory.
+enum class DirectoryUse : std::uint8_t {
+  kItself,
+  kItem,             ///< the album or artist that it is
+  kItemOrFirstSong,  ///< for what is only read
+  kCover,
+  kSongs,  ///< its album would have more songs than a disc's directory
+};
+constexpr auto kDirectoryUses = [] {
+  using enum DirectoryUse;
+  return std::to_array<std::pair<std::string_view, DirectoryUse>>(
+      {{"/rest/getMusicDirectory", kItself},
+       {"/rest/download", kItself},
+       {"/rest/star", kItem},
+       {"/rest/unstar", kItem},
+       {"/rest/setRating", kItem},
+       {"/rest/getAlbum", kItem},
+       {"/rest/getArtist", kItem},
+       {"/rest/getArtistInfo", kItemOrFirstSong},
+       {"/rest/getSimilarSongs", kItemOrFirstSong},
+       {"/rest/getAlbumInfo", kCover},
+       {"/rest/getCoverArt", kCover},
+       {"/rest/createShare", kSongs}});
+}();
+
+core::Result<std::vector<core::ItemRef>> items_for(const OpenDirectory& open, DirectoryUse use) {
+  const auto& directory = *open.directory;
+  const auto entries = open.tree->entries_below(directory);
+  std::vector<core::ItemRef> items;
+  if (use == DirectoryUse::kSongs) {
+    for (const auto& entry : entries) items.push_back(core::ItemRef::of(entry.song));
+  } else if (use != DirectoryUse::kCover && directory.item) {
+    items.push_back(*directory.item);
+  } else if (use != DirectoryUse::kItem && !entries.empty()) {
+    items.push_back(core::ItemRef::of(directory.cover_song.value_or(entries.front().song)));
+  }
+  if (items.empty())
+    return core::fail(core::Errc::kNotFound,
+                      "This folder is not one album or artist. Choose a folder or song inside it.");
+  return items;
+}
+
+void write_directory_cover(Call& call, const FolderTree::Directory& directory) {
+  if (directory.cover_song)
+    call.out.set("coverArt", cover_art_id(directory.cover_song->text(), directory.cover));
+}
+
+void write_subdirectory(Call& call, const FolderTree& tree, const FolderTree::Directory& directory) {
+  call.out.item().set("id", tree.id_of(directory).text()).set("isDir", true).set("title", directory.name);
+  call.out.set("parent", tree.id_of(tree.directories[directory.parent]).text());
+  call.out.set("duration", whole_seconds(directory.duration));
+  write_directory_cover(call, directory);
+  if (directory.item) write_annotation(call, *directory.item);
+  if (directory.item && directory.item->kind == core::ItemKind::kAlbum)
+    call.out.set("albumId", to_text(*directory.item));
+  call.out.end();
+}
+
+/// Adds the directories' own songs to the open list, a page at a time while the response is sent.
+void stream_entries(Call& call, std::vector<OpenDirectory> directories) {
+  call.next_items = [&call, directories = std::move(directories), current = std::size_t{0},
+                     done = std::size_t{0}]() mutable -> core::Task<core::Result<bool>> {
+    const OpenDirectory& open = directories[current];
+    const auto rest = open.tree->own_entries(*open.directory).subspan(done);
+    const auto page = rest.first(std::min<std::size_t>(rest.size(), kListSizeMax));
+    KADENZA_CO_TRY(const auto songs, co_await songs_of(call.environment, page, call.deadline()));
+    // It starts with the folder's name, since apps store downloads under it and friends have equal paths.
+    std::string path;
+    for (const auto* step : open.tree->path_to(*open.directory))
+      path += path_segment(std::string(open.tree->name_of(*step))) + '/';
+    for (const auto& found : songs) {
+      call.out.item();
+      write_song(call, found.second,
+                 SongPlace{open.tree->id_of(*open.directory).text(),
+                           path + path_segment(entry_file_name(found.first, found.second))});
+      call.out.end();
+    }
+    done = page.size() < rest.size() ? done + page.size() : 0;
+    co_return done > 0 || ++current < directories.size();
+  };
+}
+
+}  // namespace
+
+Outcome resolve_folders(Call& call, const Endpoint& endpoint) {
+  bool wants_all = endpoint.kind != Endpoint::Kind::kList;
+  std::vector<core::DirectoryId> roots;
+  for (const auto& text : call.request.parameters("musicFolderId")) {
+    const core::DirectoryId root{core::parse_integer<std::uint32_t>(text).value_or(0)};
+    wants_all = wants_all || root.folder < core::kFolderNumberMin;
+    if (std::ranges::count(roots, root.folder, &core::DirectoryId::folder) == 0) roots.push_back(root);
+  }
+  if (wants_all) roots.clear();
+  for (const auto& root : roots) {
+    KADENZA_CO_TRY(auto open, co_await open_directory(call.environment, root, call.deadline()));
+    call.folders.push_back(std::move(open.tree));
+  }
+
+  const auto* use =
+      std::ranges::find(kDirectoryUses, endpoint.path, [](const auto& one) { return one.first; });
+  auto& query = call.request.target.query;
+  for (std::size_t i = 0; use != kDirectoryUses.end() && i < query.size(); ++i) {
+    const std::string name = query[i].first;
+    if (!query[i].second.starts_with(core::DirectoryId::kPrefix) ||
+        (name != "id" && name != "albumId" && name != "artistId"))
+      continue;
+    KADENZA_CO_TRY(auto open, co_await open_directory(call.environment, query[i].second, call.deadline()));
+    if (use->second == DirectoryUse::kItself) {
+      call.directory = std::move(open);
+      break;
+    }
+    KADENZA_CO_TRY(const auto items, items_for(open, use->second));
+    if (query.size() + items.size() > kResolvedIdsMax)
+      co_return core::fail(core::Errc::kTooLarge, "This folder has too many songs. Choose one inside it.");
+    query[i].second = to_text(items.front());
+    for (const auto& item : std::span(items).subspan(1)) query.emplace_back(name, to_text(item));
+  }
+  co_return core::Result<void>();
+}
+
+core::Task<std::vector<core::BrowsableFolder>> music_folders(Call& call, core::Deadline deadline) {
+  const auto browsable = co_await browsable_folders(call.environment, deadline);
+  auto folders = browsable.value_or(std::vector<core::BrowsableFolder>());
+  folders.insert(folders.begin(), core::BrowsableFolder{kMusicFolderId, "Music"});
+  co_return folders;
+}
+
+void write_folder_index(Call& call) {
+  std::map<std::string, std::vector<OpenDirectory>> by_letter;
+  std::vector<OpenDirectory> roots;
+  for (const auto& tree : call.folders) {
+    roots.push_back({tree, &tree->root()});
+    for (const auto child : tree->root().children)
+      by_letter[index_letter(tree->directories[child].name)].push_back({tree, &tree->directories[child]});
+  }
+  call.out.list("index");
+  for (const auto& [letter, group] : by_letter) {
+    call.out.item().set("name", letter).list("artist");
+    for (const auto& [tree, directory] : group) {
+      call.out.item().set("id", tree->id_of(*directory).text()).set("name", directory->name);
+      write_directory_cover(call, *directory);
+      if (directory->item) write_star(call, *directory->item);
+      call.out.end();
+    }
+    call.out.end().end();
+  }
+  call.out.end().list("child");
+  stream_entries(call, std::move(roots));
+}
+
+void write_directory(Call& call) {
+  const FolderTree& tree = *call.directory.tree;
+  const auto& directory = *call.directory.directory;
+  call.out.set("id", tree.id_of(directory).text()).set("name", tree.name_of(directory));
+  if (!tree.is_root(directory)) call.out.set("parent", tree.id_of(tree.directories[directory.parent]).text());
+  if (directory.item) write_annotation(call, *directory.item);
+  call.out.list("child");
+  for (const auto child : directory.children) write_subdirectory(call, tree, tree.directories[child]);
+  stream_entries(call, {call.directory});
+}
+
+std::string entry_file_name(const FolderTree::Entry& entry, const core::Song& song) {
+  if (entry.track == 0) return std::string(entry.name);
+  return fmt::format("{} - {:02} {}.{}", rules::ingest::stem_of(entry.name), entry.track, song.tags.title,
+                     core::file_extension(song.properties.format));
+}
+
+core::Task<core::Result<std::vector<core::Song>>> songs_in_folders(const Call& call, Window window) {
+  std::vector<core::ItemRef> merged;
+  std::span<const core::ItemRef> items = call.folders.front()->items;
+  for (const auto& tree : std::span(call.folders).subspan(1)) {
+    std::vector<core::ItemRef> both;
+    std::ranges::set_union(items, tree->items, std::back_inserter(both));
+    items = merged = std::move(both);
+  }
+  core::LookupRequest request;
+  request.best_effort = true;
+  // Songs come first.
+  for (std::size_t i = window.offset; i < items.size() && request.songs.size() < window.count; ++i) {
+    if (items[i].kind == core::ItemKind::kSong) request.songs.push_back({items[i].id.bytes});
+  }
+  KADENZA_CO_TRY(auto found, co_await call.library().lookup(std::move(request), call.deadline()));
+  std::vector<core::Song> songs;
+  for (auto& song : found.songs) {
+    if (song) songs.push_back(std::move(*song));
+  }
+  co_return songs;
+}
+
+}  // namespace kadenza::views::subsonic
