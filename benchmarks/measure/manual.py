@@ -1,29 +1,86 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""The benchmark page of the manual: an introduction written by hand, then one generated section per group."""
+"""The benchmark page of the manual: the main figures, a written part, and then one generated section per group."""
 import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from measure import table
 
-HEADING = re.compile(r"^## `\./bench --only ([\w-]+)`\n", re.MULTILINE)
-# The page has one figure for each quantity. Other groups measure these too, so ./bench only prints them.
-OMITTED_GROUPS = {"release", "upload"}
-OMITTED_ROW_PREFIXES = (
-    "import of 20,304 files",
-    "cluster of 5: upload of 2,000 small files",
-    "folder of 20,000 small files",
-    "scan of 20,000 unchanged files",
-    "first transcoded byte, 44.9 MB FLAC to opus",
-)
+Cells = dict[str, str]  # a row by its columns' headings, with its "group" and "note"
 
+COLUMNS = table.HEADINGS[:-2]
+MAIN_HEADING, WRITTEN_HEADING = "## Main figures\n", "## Method\n"
+GROUP_HEADING = re.compile(r"^## `\./bench --only ([\w-]+)`\n", re.MULTILINE)
+# These rows open the page, and are left out of their groups' sections. Patterns match the start of a row's name.
+MAIN_ROWS = (
+    ("peers", "first scan"),
+    ("peers", "scan with nothing new"),
+    ("peers", r"search3, one word$"),
+    ("peers", "getAlbumList2, 50 newest"),
+    ("peers", "memory after"),
+    ("audio", "audio 10 MB, 1 connection, TLS"),
+    ("web", "player: click on a song"),
+    ("failover", "failover: stall"),
+    ("slow-links", ".* over 5 Mbit/s, time"),
+    ("backup-restore", "restore of"),
+)
+# The page has one figure for each quantity, and of its variants a typical one and the slowest. ./bench prints them all.
+OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index"}
+OMITTED_ROWS = {
+    "import": "import of",
+    "audio": "64 KiB ranges",
+    "search": ".*(one word|prefix|typo|no hit)",
+    "peers": "search3, (3-letter|no hit)",
+    "million": ".*process: (?!any word|sixteen words|500 albums, by title|500 songs, random)",
+    "overload": ".*(unread|unfinished)",
+    "transcode": ".* to (opus|aac)",
+    "smart-playlists": ".*title and years",
+    "folders": "folder of 20,000 small|scan of 20,000 unchanged",
+    "cluster": ".*(upload of 2,000 small|replica stopped)",
+    "million-cluster": ".*(one word|prefix|typo|no hit)|songs in",
+    "documents": ".*node 2 is killed",
+    "failover": ".*(replica corrupt|lookup|from that upload)",
+    "slow-links": ".*(over 2 Mbit/s|over 5 Mbit/s, sent)",
+    "relay": ".*(direct|limited)",
+    "idle-cluster": ".*(of 20:|files written|of 5: TCP)",
+    "subsonic": "Subsonic: (search3|getArtists|getAlbumList2|the last|first transcoded)",
+    "backup-journey": "peak memory",
+    "together": ".*(move in a queue of 10,|skip in a queue of 1,000)",
+}
+
+def parse(text: str, group: str = "") -> list[Cells]:
+    lines = [[cell.strip() for cell in line.split("|")[1:-1]] for line in text.splitlines() if line.startswith("|")]
+    rows = [{"group": group} | dict(zip(lines[0], line)) for line in lines[2:]]
+    for row in rows:
+        note = re.search(rf"^- {re.escape(row['what'])}: (.*)$", text, re.MULTILINE)
+        row["note"] = note[1] if note else ""
+    return rows
+
+def render(rows: Sequence[Cells], columns: Sequence[str]) -> str:
+    used = [column for column in columns if any(row.get(column) for row in rows)]
+    lines = ["| " + " | ".join(cells) + " |" for cells in (used, *([row.get(key, "") for key in used] for row in rows))]
+    lines.insert(1, "|" + "---|" * len(used))
+    notes = [f"- {row['what']}: {row['note']}" for row in rows if row["note"]]
+    return "\n".join(lines + ([""] + notes if notes else []))
+
+def is_published(row: Cells) -> bool:
+    omitted = OMITTED_ROWS.get(row["group"])
+    return row["group"] not in OMITTED_GROUPS and not (omitted and re.match(omitted, row["what"]))
 
 def update(page: Path, groups: Sequence[str], measured: Mapping[str, list[table.Row]]) -> None:
-    """Replaces the sections of the measured groups and keeps the others."""
-    introduction, *parts = HEADING.split(page.read_text())
-    sections = dict(zip(parts[::2], parts[1::2]))
-    for name in measured.keys() - OMITTED_GROUPS:
-        rows = [row for row in measured[name] if not row.name.startswith(OMITTED_ROW_PREFIXES)]
-        sections[name] = table.markdown(rows, targets=False)
-    kept = [f"## `./bench --only {name}`\n\n{sections[name].strip()}" for name in groups if name in sections]
-    page.write_text("\n\n".join([introduction.strip(), *kept]) + "\n")
+    """Replaces the rows of the measured groups and keeps the others."""
+    start, *parts = GROUP_HEADING.split(page.read_text())
+    title, rest = start.split(MAIN_HEADING)
+    main_table, written = rest.split(WRITTEN_HEADING)
+    rows = parse(main_table) + [row for name, text in zip(parts[::2], parts[1::2]) for row in parse(text, name)]
+    rows = [row for row in rows if row["group"] not in measured]
+    for name, new in measured.items():
+        rows += [dict(zip(COLUMNS, table.cells(row)), group=name, note=row.note) for row in new]
+    rows = list(filter(is_published, rows))
+
+    main = [row for name, pattern in MAIN_ROWS for row in rows if row["group"] == name and re.match(pattern, row["what"])]
+    sections = [title + MAIN_HEADING, render(main, (*COLUMNS, "group")), WRITTEN_HEADING + written]
+    for name in groups:
+        if own := [row for row in rows if row["group"] == name and row not in main]:
+            sections += [f"## `./bench --only {name}`", render(own, COLUMNS)]
+    page.write_text("\n\n".join(section.strip() for section in sections) + "\n")
