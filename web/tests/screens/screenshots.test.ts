@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Pictures of the player at three real nodes, for README.md and docs/: run by scripts/screenshots.
-import { readdirSync, readFileSync } from 'node:fs';
+// Pictures of the player at real nodes, for README.md and docs/: run by scripts/screenshots.
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, it } from 'vitest';
 
+import type { Schemas } from '../../src/api/types';
 import { loaded } from '../e2e/axe';
 import { launch, listen, playsFor, signIn, visitor } from '../e2e/browser';
 import { Cluster } from '../e2e/cluster';
 import { findAlbum } from '../e2e/music';
-import { repository, until, type KadenzaNode } from '../e2e/node';
+import { freePort, KadenzaNode, program, repository, until } from '../e2e/node';
 import { makeLibrary } from './library.mjs';
 
 const folder = process.env.KADENZA_PICTURES ?? join(repository, 'docs/images');
@@ -19,6 +22,7 @@ const phone: BrowserContextOptions = { viewport: { width: 360, height: 740 }, de
 let browser: Browser;
 let node: KadenzaNode;
 const cluster = new Cluster();
+const invented = join(repository, 'build/invented');
 
 async function paint(svg: string): Promise<Buffer> {
   const page = await browser.newPage({ viewport: { width: 600, height: 600 } });
@@ -35,7 +39,7 @@ function songsBelow(path: string): string[] {
 beforeAll(async () => {
   browser = await launch();
   [node] = await cluster.grow(3);
-  const files = [...songsBelow(findAlbum()), ...songsBelow(await makeLibrary(join(repository, 'build/invented'), paint))];
+  const files = [...songsBelow(findAlbum()), ...songsBelow(await makeLibrary(invented, paint))];
   const songs: string[] = [];
   for (const file of files) songs.push((await node.upload(readFileSync(file), {})).id);
   await until('every song is found', async () => (await node.api<{ songs: number }>('/totals')).songs === files.length);
@@ -63,7 +67,9 @@ async function play(page: Page, query: string): Promise<void> {
   await playsFor(page, 1);
 }
 
-for (const { locale, colorScheme } of [{ locale: 'en-GB', colorScheme: 'dark' }, { locale: 'es-ES', colorScheme: 'light' }] as const) {
+const looks = [{ locale: 'en-GB', colorScheme: 'dark' }, { locale: 'es-ES', colorScheme: 'light' }] as const;
+
+for (const { locale, colorScheme } of looks) {
   const language = locale.slice(0, 2);
   it(`shows the main views, ${language}, ${colorScheme}`, async () => {
     const { page, context } = await visitor(browser, { locale, colorScheme });
@@ -79,7 +85,9 @@ for (const { locale, colorScheme } of [{ locale: 'en-GB', colorScheme: 'dark' },
       }, path);
       await page.waitForURL(node.url + path);
     };
-    for (const [name, path] of [['home', '/'], ['search', '/search?q=singularty'], ['network', '/network'], ['albums', '/albums']]) {
+    // The manual is in English; only the README is also in Spanish.
+    const views = language === 'en' ? [['home', '/'], ['search', '/search?q=singularty'], ['network', '/network']] : [['home', '/']];
+    for (const [name, path] of views) {
       await go(path);
       await page.locator('main').getByRole('heading').first().waitFor({ state: 'attached' });
       await picture(page, `${name}_${language}`);
@@ -90,10 +98,10 @@ for (const { locale, colorScheme } of [{ locale: 'en-GB', colorScheme: 'dark' },
       await page.getByRole('button', { name: 'Not played this year', exact: true }).click();
       await page.getByRole('region', { name: 'Preview' }).locator('li').first().waitFor();
       await picture(page, 'smart_playlist_en');
+      await page.locator('.dock button.cover').click();
+      await page.getByRole('dialog').waitFor();
+      await picture(page, 'now_playing_en');
     }
-    await page.locator('.dock button.cover').click();
-    await page.getByRole('dialog').waitFor();
-    await picture(page, `now_playing_${language}`);
     await context.close();
   }, 90_000);
 
@@ -108,3 +116,36 @@ for (const { locale, colorScheme } of [{ locale: 'en-GB', colorScheme: 'dark' },
     await context.close();
   }, 90_000);
 }
+
+const run = (at: KadenzaNode, ...command: string[]) =>
+  execFileSync(program, [...command, '--data', at.data], { env: { ...at.environment, KADENZA_SERVER: at.url }, encoding: 'utf8', stdio: 'pipe' }).trim();
+
+it('shows the safety page of two friends', async ({ onTestFinished }) => {
+  // The page shows these paths, so they have no random part.
+  const music = ['ana', 'bob'].map((name) => join(tmpdir(), `${name}-music`));
+  const albums = readdirSync(invented, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const nodes: KadenzaNode[] = [];
+  for (const path of music) {
+    mkdirSync(path);
+    onTestFinished(() => rmSync(path, { recursive: true }));
+  }
+  onTestFinished(async () => void (await Promise.all(nodes.map((one) => one.destroy()))));
+  albums.forEach(({ name }, index) => cpSync(join(invented, name), join(music[index % 2], name), { recursive: true }));
+  for (const [index, name] of ['attic', 'cellar'].entries()) {
+    const entry = nodes.flatMap((first) => ['--join', run(first, 'cluster', 'invite', '--friend', 'bob')]);
+    const args = ['--rpc', `127.0.0.1:${await freePort()}`, '--name', name, '--folder', music[index], '--check-every', '1s', ...entry];
+    nodes.push(await KadenzaNode.start({ args }));
+  }
+  const folders = async () => (await nodes[0].api<Schemas['Safety']>('/safety')).folders;
+  await until('both folders are backed up', async () => (await folders()).filter((one) => one.verdict === 'backed_up' && one.files).length === 2, 180_000);
+  for (const one of nodes) run(one, 'folder', 'verify');
+  await until('both restore tests are known', async () => (await folders()).every((one) => one.restore_test?.passed));
+  for (const look of looks) {
+    const { page, context } = await visitor(browser, look);
+    await signIn(page, nodes[0]);
+    await page.goto(`${nodes[0].url}/admin`);
+    await page.getByRole('article', { name: music[1] }).waitFor();
+    await picture(page, `safety_${look.locale.slice(0, 2)}`);
+    await context.close();
+  }
+}, 300_000);
