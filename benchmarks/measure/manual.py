@@ -24,21 +24,19 @@ MAIN_ROWS = (
     ("slow-links", ".* over 5 Mbit/s, time"),
     ("backup-restore", "restore of"),
 )
-# The page has one figure for each quantity, and of its variants a typical one and the slowest. ./bench prints them all.
-OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index"}
+# The page has one figure for each quantity that a user notices, and few of its variants. ./bench prints them all.
+OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index", "large", "overload", "documents", "scrobble"}
 OMITTED_ROWS = {
     "import": "import of",
     "audio": "64 KiB ranges",
-    "search": ".*(one word|prefix|typo|no hit)",
+    "search": ".*(word|prefix|typo|no hit)",
     "peers": "search3, (3-letter|no hit)",
     "million": ".*process: (?!any word|sixteen words|500 albums, by title|500 songs, random)",
-    "overload": ".*(unread|unfinished)",
     "transcode": ".* to (opus|aac)",
     "smart-playlists": ".*title and years",
     "folders": "folder of 20,000 small|scan of 20,000 unchanged",
-    "cluster": ".*(upload of 2,000 small|replica stopped)",
+    "cluster": ".*(upload of 2,000 small|replica stopped|CPU time)",
     "million-cluster": ".*(one word|prefix|typo|no hit)|songs in",
-    "documents": ".*node 2 is killed",
     "failover": ".*(replica corrupt|lookup|from that upload)",
     "slow-links": ".*(over 2 Mbit/s|over 5 Mbit/s, sent)",
     "relay": ".*(direct|limited)",
