@@ -28,12 +28,12 @@ MAIN_ROWS = (
 OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index", "large", "overload", "documents", "scrobble"}
 OMITTED_ROWS = {
     "import": "import of",
-    "audio": "64 KiB ranges",
+    "audio": "64 KiB ranges|.*64 connections, TLS",
     "search": ".*(word|prefix|typo|no hit)",
-    "peers": "search3, (3-letter|no hit)",
-    "million": ".*process: (?!any word|sixteen words|500 albums, by title|500 songs, random)",
+    "peers": "search3, (3-letter|no hit)|getAlbumList2, 500",
+    "million": ".*process: (?!any word|sixteen words|500 songs, random)",
     "transcode": ".* to (opus|aac)",
-    "smart-playlists": ".*title and years",
+    "smart-playlists": ".*(title and years|starred or rated)",
     "folders": "folder of 20,000 small|scan of 20,000 unchanged",
     "cluster": ".*(upload of 2,000 small|replica stopped|CPU time)",
     "million-cluster": ".*(one word|prefix|typo|no hit)|songs in",
@@ -41,8 +41,9 @@ OMITTED_ROWS = {
     "slow-links": ".*(over 2 Mbit/s|over 5 Mbit/s, sent)",
     "relay": ".*(direct|limited)",
     "idle-cluster": ".*(of 20:|files written|of 5: TCP)",
-    "subsonic": "Subsonic: (search3|getArtists|getAlbumList2|the last|first transcoded)",
+    "subsonic": "Subsonic: (search3|getArtists|getAlbumList2|the last|first transcoded|idle)",
     "backup-journey": "peak memory",
+    "backup-status": "peak memory",
     "together": ".*(move in a queue of 10,|skip in a queue of 1,000)",
 }
 
