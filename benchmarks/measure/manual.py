@@ -25,7 +25,8 @@ MAIN_ROWS = (
     ("backup-restore", "restore of"),
 )
 # The page has one figure for each quantity that a user notices, and few of its variants. ./bench prints them all.
-OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index", "large", "overload", "documents", "scrobble"}
+OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index",
+                  "large", "overload", "documents", "scrobble"}
 OMITTED_ROWS = {
     "import": "import of",
     "audio": "64 KiB ranges|.*64 connections, TLS",
@@ -47,6 +48,7 @@ OMITTED_ROWS = {
     "together": ".*(move in a queue of 10,|skip in a queue of 1,000)",
 }
 
+
 def parse(text: str, group: str = "") -> list[Cells]:
     lines = [[cell.strip() for cell in line.split("|")[1:-1]] for line in text.splitlines() if line.startswith("|")]
     rows = [{"group": group} | dict(zip(lines[0], line)) for line in lines[2:]]
@@ -55,6 +57,7 @@ def parse(text: str, group: str = "") -> list[Cells]:
         row["note"] = note[1] if note else ""
     return rows
 
+
 def render(rows: Sequence[Cells], columns: Sequence[str]) -> str:
     used = [column for column in columns if any(row.get(column) for row in rows)]
     lines = ["| " + " | ".join(cells) + " |" for cells in (used, *([row.get(key, "") for key in used] for row in rows))]
@@ -62,9 +65,11 @@ def render(rows: Sequence[Cells], columns: Sequence[str]) -> str:
     notes = [f"- {row['what']}: {row['note']}" for row in rows if row["note"]]
     return "\n".join(lines + ([""] + notes if notes else []))
 
+
 def is_published(row: Cells) -> bool:
     omitted = OMITTED_ROWS.get(row["group"])
     return row["group"] not in OMITTED_GROUPS and not (omitted and re.match(omitted, row["what"]))
+
 
 def update(page: Path, groups: Sequence[str], measured: Mapping[str, list[table.Row]]) -> None:
     """Replaces the rows of the measured groups and keeps the others."""
@@ -77,7 +82,8 @@ def update(page: Path, groups: Sequence[str], measured: Mapping[str, list[table.
         rows += [dict(zip(COLUMNS, table.cells(row)), group=name, note=row.note) for row in new]
     rows = list(filter(is_published, rows))
 
-    main = [row for name, pattern in MAIN_ROWS for row in rows if row["group"] == name and re.match(pattern, row["what"])]
+    main = [row for name, pattern in MAIN_ROWS for row in rows
+            if row["group"] == name and re.match(pattern, row["what"])]
     sections = [title + MAIN_HEADING, render(main, (*COLUMNS, "group")), WRITTEN_HEADING + written]
     for name in groups:
         if own := [row for row in rows if row["group"] == name and row not in main]:

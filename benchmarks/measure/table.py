@@ -5,6 +5,7 @@ import json
 import math
 import statistics
 
+
 @dataclasses.dataclass
 class Row:
     name: str
@@ -26,9 +27,11 @@ class Row:
             if self.p99 is None and len(self.samples) >= 20:
                 self.p99 = percentile(self.samples, 0.99)
 
+
 def percentile(samples, share):
     ordered = sorted(samples)
     return ordered[min(len(ordered) - 1, math.ceil(share * len(ordered)) - 1)]
+
 
 def number(value):
     if value is None:
@@ -37,12 +40,15 @@ def number(value):
         return f"{value:,.0f}"
     return f"{value:.3g}" if value < 100 else f"{value:.0f}"
 
+
 HEADINGS = ("what", "n", "median", "p99", "unit", "comparison", "target", "reached")
+
 
 def cells(row):
     reached = {True: "yes", False: "**no**", None: ""}[row.reached]
     return (row.name, number(row.n) if row.n else "", number(row.median), number(row.p99), row.unit, row.peer,
             row.target, reached)
+
 
 def markdown(rows):
     lines = [HEADINGS, *map(cells, rows)]
@@ -51,6 +57,7 @@ def markdown(rows):
     text.insert(1, "|" + "|".join("-" * (width + 2) for width in widths) + "|")
     notes = [f"- {row.name}: {row.note}" for row in rows if row.note]
     return "\n".join(text + ([""] + notes if notes else []))
+
 
 def as_json(rows, machine):
     return json.dumps({"machine": machine, "rows": [dataclasses.asdict(row) | {"samples": None} for row in rows]}, indent=1,
