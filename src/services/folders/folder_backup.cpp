@@ -193,11 +193,14 @@ Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& li
 }
 
 /// A deleted file leaves the list if another path has its bytes, because it looks like a move. An album must
-/// come back whole, so this adds those that went with its last deletion and have a twin outside it.
+/// come back whole, so for a directory this adds those that went with its last deletion and have a twin
+/// outside it. For the whole folder it adds those of the last 30 days whose twins are no move's target: each
+/// was there before the file, or a day before its deletion.
 Task<Result<void>> add_deleted_duplicates(const Context& context, SharedFileList& list,
                                           const BackupQuery& query, BackupListing& listing,
                                           std::vector<WantedFile>& wanted) {
   constexpr auto kOneDeletion = std::chrono::minutes(1);
+  constexpr auto kSlowestMove = std::chrono::days(1), kRemembered = std::chrono::days(30);
   const auto& known = list->known();
   std::map<std::string, KnownFile> gone;
   file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
@@ -213,14 +216,20 @@ Task<Result<void>> add_deleted_duplicates(const Context& context, SharedFileList
   }
   for (const auto& entry : gone) {
     const auto held = held_file(entry.second);
-    const auto is_twin = [&](const std::string& other) {
-      return !is_asked_for(other, query) &&
-             held_file(*known.find(other)).value_or(library::FileSong()).audio == held->audio;
+    std::vector<std::string> twins = held ? known.paths_of(held->id) : std::vector<std::string>();
+    std::erase_if(twins, [&](const std::string& other) {
+      return held_file(*known.find(other)).value_or(library::FileSong()).audio != held->audio;
+    });
+    const auto is_outside = [&](const std::string& other) { return !is_asked_for(other, query); };
+    const auto is_old = [&](const std::string& other) {
+      return known.find(other)->since <= std::max(entry.second.since, entry.second.until - kSlowestMove);
     };
-    const bool is_kept =
-        held ? std::ranges::any_of(known.paths_of(held->id), is_twin) : entry.second.is_empty();
-    if (is_kept && last - entry.second.until < kOneDeletion)
-      add_backup_entry(entry.first, entry.second, query, listing, wanted);
+    const bool is_kept = query.within.empty()
+                             ? !twins.empty() && std::ranges::all_of(twins, is_old) &&
+                                   context.clock.wall_now() - entry.second.until < kRemembered
+                             : (held ? std::ranges::any_of(twins, is_outside) : entry.second.is_empty()) &&
+                                   last - entry.second.until < kOneDeletion;
+    if (is_kept) add_backup_entry(entry.first, entry.second, query, listing, wanted);
   }
   co_return Result<void>();
 }
@@ -335,9 +344,9 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
     listing.complete = then.complete;
   } else {
     if (!query.suspect && !query.originals) {
-      auto adding = query.within.empty() ? add_unlisted_holds(context, list, listing, wanted)
-                                         : add_deleted_duplicates(context, list, query, listing, wanted);
-      KADENZA_CO_TRY_VOID(co_await std::move(adding));
+      if (query.within.empty())
+        KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
+      KADENZA_CO_TRY_VOID(co_await add_deleted_duplicates(context, list, query, listing, wanted));
     }
     std::optional<PathSet> undoable;
     if (query.suspect && query.originals) {
