@@ -3,6 +3,8 @@
 import base64
 import hashlib
 import os
+import pty
+import shutil
 
 from cluster import Cluster
 from fixtures import collection
@@ -133,3 +135,34 @@ def test_erasing_a_file_leaves_another_encoding_of_its_song_in_the_trash(new_nod
     assert folder(ana, "erase", lossy, "--yes")["erased"] == 1
     wait_until(lambda: not stores(ben, erased), "the erased file is deleted", 120)
     assert stores(ben, kept)
+
+
+def test_a_whole_restore_has_a_vanished_duplicate_but_no_former_name(new_node, tmp_path):
+    music = tmp_path / "Music"
+    first, second = write_album(music, "One", 0)
+    (music / "Best").mkdir()
+    shutil.copy(first, music / "Best" / "hit.mp3")
+    shutil.copy(second, music / "Best" / "old name.mp3")
+    ana, ben = back_up(new_node, music)
+    (music / "Best" / "old name.mp3").rename(music / "Best" / "new name.mp3")
+    wait_until(lambda: "Best/new name.mp3" in files(ana), "the move is found")
+    before = tree(music)
+    (music / "Best" / "hit.mp3").unlink()
+    wait_until(lambda: "Best/hit.mp3" not in files(ana), "the deletion is found")
+    folder(ana, "scan")
+    folder(ben, "restore", music, "--to", tmp_path / "all")
+    folder(ben, "restore", music, "--skip-deleted", "--to", tmp_path / "present")
+    assert tree(tmp_path / "all") == before and tree(tmp_path / "present") == tree(music)
+
+
+def test_forgetting_a_folder_asks_at_a_terminal(new_node, tmp_path):
+    node, music = new_node(standalone=True), tmp_path / "Music"
+    write_album(music, "One", 0)
+    folder(node, "add", music)
+    for answer, code in ((b"n\n", 1), (b"y\n", 0)):
+        keyboard, terminal = pty.openpty()
+        with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb"):
+            keys.write(answer)
+            result = node.cli("folder", "remove", music, "--forget", "--data", node.data, stdin=terminal)
+        assert result.returncode == code and "only copy" in result.stderr
+        assert len(folder(node, "list")["folders"]) == code

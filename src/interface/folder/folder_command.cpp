@@ -202,10 +202,13 @@ void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
   }
 }
 
-/// Asks only at a terminal, so that scripts keep working: the songs go to the trash.
+/// Only at a terminal, so that scripts keep working: what they give up goes to the trash.
+bool asks_first(const CommandLine& line, const FolderOptions& options) {
+  return !options.confirmed && !options.restore.dry_run && !line.client.json && ::isatty(STDIN_FILENO) != 0;
+}
+
 core::Result<void> confirm_prune(const CommandLine& line, const FolderOptions& options, Console& console) {
-  if (options.confirmed || options.restore.dry_run || line.client.json || ::isatty(STDIN_FILENO) == 0)
-    return {};
+  if (!asks_first(line, options)) return {};
   const boost::json::object params{{"folder", folder_selector(options.folder)},
                                    {"all", options.all},
                                    {"songs", options.songs},
@@ -257,6 +260,10 @@ core::Result<boost::json::value> forget_with_songs(const CommandLine& line, cons
 }
 
 ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options, Console& console) {
+  if (options.forget && asks_first(line, options) &&
+      !confirms(console, tr("This gives up the folder's backup, which may be its only copy if its disk or "
+                            "machine is gone. Forget it? [y/N] ")))
+    return failed(console, not_confirmed().error(), line.client.json);
   if (options.songs) {
     return show_folder_answer(line, console, forget_with_songs(line, options, console),
                               [&](const boost::json::value& pruned) {

@@ -392,6 +392,15 @@ ExitCode cancel_folder_restore(const RestoreOptions& options, const boost::json:
 ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::value& restorable,
                             bool is_named, Console& console) {
   const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
+  if (!folder && folder.error().code == core::Errc::kNotFound &&
+      !restore_in(restorable, options.folder).is_null()) {
+    const core::Error forgotten{
+        core::Errc::kNotFound,
+        trf("This folder was forgotten on another node, so its files stay in the trash for only 30 days. Run "
+            "“kadenza trash restore --folder {} --to PATH”, and then “kadenza folder restore {} --cancel”.",
+            options.folder, options.folder)};
+    return failed(console, forgotten, options.json);
+  }
   if (!folder) return failed(console, folder.error(), options.json);
   FolderRestore restore(options, *folder, restorable, console);
   const auto report = restore.run(is_named);
