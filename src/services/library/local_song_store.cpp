@@ -188,6 +188,7 @@ void LocalSongStore::note_rotten(const core::SongId& id) {
 }
 
 void LocalSongStore::note_corrupt_audio(const core::SongId& id) {
+  corruption_seen_ = true;
   const std::lock_guard lock(mutex_);
   corrupt_.insert(id);
 }

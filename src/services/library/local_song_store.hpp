@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <atomic>
 #include <mutex>
 #include <set>
 
@@ -56,6 +57,8 @@ class LocalSongStore final : public SongStore {
   void note_rotten(const core::SongId& id);
   /// Takes the song out of inventory(), which a bad cover must not.
   void note_corrupt_audio(const core::SongId& id);
+  /// Whether that has happened since the last call.
+  bool take_corruption_seen() { return corruption_seen_.exchange(false); }
   void note_healed(const core::SongId& id);
   void note_disk_changed();
   void note_referenced(const core::Song& song);
@@ -69,6 +72,7 @@ class LocalSongStore final : public SongStore {
   core::Result<void> verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count);
 
   LocalLibrary::Parts& library_;
+  std::atomic<bool> corruption_seen_ = false;
   std::mutex mutex_;  // guards the two below, also while the watcher is called
   Watcher watcher_;
   std::set<core::SongId> corrupt_;  ///< found since the start, and not stored again

@@ -62,6 +62,10 @@ bool LocalScrub::is_playing() const {
   return library_.options.clock->now() - kPlaybackTime < played_.load(std::memory_order_relaxed);
 }
 
+bool LocalScrub::take_corruption_seen() {
+  return library_.song_store.take_corruption_seen();
+}
+
 void LocalScrub::report(const ScrubStatus& status) {
   const std::lock_guard lock(mutex_);
   status_ = status;

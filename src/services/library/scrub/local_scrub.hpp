@@ -29,6 +29,7 @@ class LocalScrub final : private ScrubTarget {
   void report(const ScrubStatus& status) override;
   core::Task<void> save(ScrubState state) override;
   bool is_playing() const override;
+  bool take_corruption_seen() override;
 
   LocalLibrary::Parts& library_;
   std::atomic<core::Instant> played_{core::Instant::min()};

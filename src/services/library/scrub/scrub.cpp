@@ -22,6 +22,7 @@ class Scrub {
   core::Task<void> run() {
     report();
     co_await verify_corrupt();
+    (void)target_.take_corruption_seen();  // those were known
     for (auto bytes_min = kBytesAtStart;; bytes_min = 0) {
       const auto began = clock_.now();
       schedule();
@@ -36,7 +37,7 @@ class Scrub {
       do {
         co_await timers_.sleep_until(clock_.now() +
                                      std::min(kClockCheck, core::until_maintenance(clock_.wall_now())));
-      } while (read && days_passed() == 0);
+      } while (!hurry_after_corruption() && read && days_passed() == 0);
     }
   }
 
@@ -80,6 +81,18 @@ class Scrub {
     state_.slices_due =
         static_cast<std::uint32_t>(std::min(slices(), state_.slices_due + (is_daily() ? days_passed() : 1)));
     state_.scheduled = clock_.wall_now();
+  }
+
+  /// One corrupt copy makes others likely, so it has all files read at once. At most once a period, because a
+  /// copy that cannot be repaired is found again and again.
+  bool hurry_after_corruption() {
+    if (!target_.take_corruption_seen() || (hurried_ && clock_.now() - *hurried_ < options_.period))
+      return false;
+    core::log::info("a stored copy was corrupt, so the scrub checks all files now");
+    hurried_ = clock_.now();
+    repeats_ = state_.next > 0;  // starting over would starve the last files of a node that often restarts
+    state_.slices_due = static_cast<std::uint32_t>(slices());
+    return true;
   }
 
   /// Moves on to `prefix`, or with `only_due` at most to the end of the slices that are due.
@@ -128,7 +141,8 @@ class Scrub {
     state_.last_skipped = std::exchange(state_.skipped, 0);
     if (state_.last_skipped == 0 && core::is_plausible(state_.pass_began))
       state_.verified_since = std::min(state_.pass_began, clock_.wall_now());
-    state_.next = state_.slices_due = 0;
+    state_.next = 0;
+    state_.slices_due = std::exchange(repeats_, false) ? static_cast<std::uint32_t>(slices()) : 0;
     ++status_.passes;
   }
 
@@ -197,6 +211,8 @@ class Scrub {
   ScrubState state_;
   ScrubStatus status_;
   core::Instant saved_ = clock_.now();
+  std::optional<core::Instant> hurried_;
+  bool repeats_ = false;  ///< the whole next pass is due too
 };
 
 }  // namespace

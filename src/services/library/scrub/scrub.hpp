@@ -32,6 +32,8 @@ class ScrubTarget {
   virtual core::Task<void> save(ScrubState /*state*/) { co_return; }
   /// Whether somebody is listening to this node's files.
   virtual bool is_playing() const { return false; }
+  /// Whether any read has found a stored copy corrupt since the last call.
+  virtual bool take_corruption_seen() { return false; }
 };
 
 struct ScrubOptions {

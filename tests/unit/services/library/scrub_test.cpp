@@ -57,7 +57,7 @@ class ScrubbedDisk : public ::testing::Test, ScrubTarget, core::Timers {
   testing::ManualClock clock_;
   core::Duration period_ = days(30), busy_{};
   std::map<core::SongId, File> files_;
-  bool playing_ = false, mounted_ = true;
+  bool corruption_seen_ = false, playing_ = false, mounted_ = true;
   ScrubState saved_;
   ScrubStatus status_;
 
@@ -102,6 +102,7 @@ class ScrubbedDisk : public ::testing::Test, ScrubTarget, core::Timers {
   }
   void report(const ScrubStatus& status) override { status_ = status; }
   bool is_playing() const override { return playing_; }
+  bool take_corruption_seen() override { return corruption_seen_; }
 
   core::Instant end_;
   core::Duration awake_{};
@@ -115,6 +116,14 @@ TEST_F(ScrubbedDisk, TwoTerabytesAreReadOnceAPeriodAndLeaveTheDiskIdle) {
   EXPECT_EQ(status_.verified_since, began);
   EXPECT_LT(hours_awake(), 1);
   std::cout << "hours without a read on the busiest day: " << 24 - hours_awake() << '\n';
+}
+
+TEST_F(ScrubbedDisk, ACorruptCopyHasAllFilesReadAtOnceButOnlyOnceAPeriod) {
+  fill(3000, 30'000'000);
+  corruption_seen_ = true;
+  run_for(days(20));
+  EXPECT_EQ(files_read(0) + files_read(1), 0);
+  EXPECT_EQ(status_.passes, 2U);
 }
 
 TEST_F(ScrubbedDisk, RestartsContinueThePass) {
