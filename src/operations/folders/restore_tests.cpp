@@ -134,6 +134,10 @@ void RestoreTests::note(const std::string& id, const services::folders::FolderCo
     return std::ranges::count(members, node) == 0;
   };
   if (!coverage.backup_possible || std::ranges::any_of(record.complete_with, has_left)) {
+    if (!record.complete_with.empty()) {
+      record.passed = {};
+      record.next_test = maintenance_after(service_.context().clock.wall_now() + kFirstTestDelay);
+    }
     record.complete_with.clear();
     clear_failure(record);  // it was about another backup
   }
