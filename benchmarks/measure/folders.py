@@ -19,6 +19,7 @@ MANY_FILES = 200_000
 # Of MANY_FILES. A rescan does the same for every file, but adding 200,000 songs first would take many minutes.
 FILES_PER_SONG = 4
 ANALYSED_SONGS = 2000
+TREE_SONGS, WIDE_SONGS = 50_000, 10_000
 
 
 def folder_seconds(node: Node, *arguments: object) -> tuple[float, Any]:
@@ -165,6 +166,31 @@ def many_rows(node: Node, folder: Path) -> Iterator[Row]:
     yield Row("peak memory of the node during those scans", "MB", [peak], target="≤ 150", reached=peak <= 150)
 
 
+def request_ms(node: Node, path: str, **parameters: object) -> float:
+    started = time.perf_counter()
+    assert node.get(path, params=parameters).ok
+    return (time.perf_counter() - started) * 1000
+
+
+def tree_rows(node: Node, folder: Path) -> Iterator[Row]:
+    (folder / "Singles").mkdir(parents=True)
+    for index in range(TREE_SONGS - WIDE_SONGS, TREE_SONGS):
+        (folder / "Singles" / f"{index}.mp3").write_bytes(mp3.tune(index, title=f"Song {index}", artist="Singles"))
+    write_songs(folder, TREE_SONGS - WIDE_SONGS)
+    folder_seconds(node, "add", folder, "--browsable")
+    before = node.memory()
+    (root,) = node.json("/directories")["items"]
+    first = request_ms(node, f"/directories/{root['id']}")
+    yield Row(f"first listing of a folder of {TREE_SONGS:,} songs", "ms", [first])
+    yield Row("memory of its tree", "MB", [node.memory() - before])
+    for name, title in (("an album's directory", "Song 0"), (f"500 of {WIDE_SONGS:,} entries", f"Song {TREE_SONGS - 1}")):
+        song = next(song for song in node.search(title)["songs"] if song["title"] == title)
+        (directory,) = node.json(f"/songs/{song['id']}/directories")["items"]
+        times = [request_ms(node, f"/directories/{directory['id']}", limit=500) for _ in range(200)]
+        yield Row(f"listing {name}", "ms", times, target="≤ 10", reached=statistics.median(times) <= 10,
+                  note="while the songs are being analysed")
+
+
 def measured(bench: Any, name: str, part: Any) -> Iterator[Row]:
     node = Node(bench.scratch / f"folders-{name}-node", "--log-level", "warning", standalone=True).start()
     try:
@@ -181,3 +207,7 @@ def rows(bench: Any) -> Iterator[Row]:
 
 def many_files_rows(bench: Any) -> Iterator[Row]:
     yield from measured(bench, "many", many_rows)
+
+
+def browsing_rows(bench: Any) -> Iterator[Row]:
+    yield from measured(bench, "tree", tree_rows)

@@ -33,6 +33,7 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "relay": relay.rows, "idle-cluster": idle.rows, "reupload": reupload.rows, "subsonic": subsonic_api.rows,
           "transcode": transcode.rows, "history": personal.history_rows, "smart-playlists": personal.smart_playlist_rows,
           "folders": folders.rows, "folders-200k": folders.many_files_rows, "backup-scan": backup.scan_rows,
+          "directories": folders.browsing_rows,
           "backup": backup.first_backup_rows, "backup-status": backup.status_rows, "backup-restore": backup.restore_rows,
           "backup-traffic": backup_costs.traffic_rows, "backup-link": backup_costs.link_rows,
           "backup-seed": backup_costs.seed_rows, "backup-writes": backup_costs.write_rows,

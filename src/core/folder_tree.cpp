@@ -42,10 +42,11 @@ std::vector<const FolderTree::Directory*> FolderTree::directories_of(const SongI
 }
 
 std::unexpected<Error> no_such_directory() {
-  return fail(Errc::kNotFound,
-              message("directory_not_found",
-                      "This folder was renamed or removed, or its owner no longer shows it. Open it from the "
-                      "list of folders."));
+  return fail(
+      Errc::kNotFound,
+      core::message("directory_not_found",
+                    "This folder was renamed or removed, or its owner no longer shows it. Open it from the "
+                    "list of folders."));
 }
 
 }  // namespace kadenza::core

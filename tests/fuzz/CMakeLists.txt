@@ -14,6 +14,7 @@ endfunction()
 
 add_subdirectory(documents)
 add_subdirectory(domain)
+add_subdirectory(folders)
 add_subdirectory(importing)
 add_subdirectory(kademlia)
 add_subdirectory(media)

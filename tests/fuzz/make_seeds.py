@@ -133,6 +133,11 @@ def smart_playlists():
     yield b'{"all":[{"inPlaylist":{"path":"../a.m3u"}}],"sort":"random","limitPercent":5,"offset":1,"refreshDelay":"1h30m"}'
 
 
+def file_lists():
+    yield b"dir-1000000-ff"
+    yield b"A/CD2/1.mp3\n\nA/CD10/Cafe\xcc\x81.mp3\n\nCaf\xe9/x\n\x01\x01\x01\x01\x00\x01\x02\x01\x01\nA/\n\n"
+
+
 def deltas():
     yield b"rs\x02\x36" + b"\x03new" + b"\x4a" + struct.pack(">HH", 100, 5000) + b"\x00"
     yield b"rs\x02\x36" + b"\x54" + struct.pack(">QQ", 0, 10) + b"\x44" + struct.pack(">Q", 1) + b"x\x00"
@@ -149,7 +154,7 @@ def domain_texts():
 
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
-         "smart_nsp_fuzz": smart_playlists, "transfer_delta_fuzz": deltas,
+         "smart_nsp_fuzz": smart_playlists, "transfer_delta_fuzz": deltas, "folder_tree_fuzz": file_lists,
          "domain_parsers_fuzz": domain_texts, "import_readers_fuzz": imports,
          "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 

@@ -13,7 +13,7 @@
 #include "core/blocking.hpp"
 #include "core/json_getters.hpp"
 #include "core/sha256.hpp"
-#include "core/song_owner.hpp"
+#include "core/song_editor.hpp"
 #include "core/text.hpp"
 #include "rules/ingest/encoding.hpp"
 #include "services/file_lists/file_lists.hpp"

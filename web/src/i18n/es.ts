@@ -568,7 +568,7 @@ export const messages: Messages = {
   'files.changed.run': 'Para recuperar el audio anterior, ejecuta esto en el equipo de {node}',
   'files.deleted': 'Borrados',
   'files.deleted.count': { one: '{n} archivo borrado', other: '{n} archivos borrados' },
-  'files.deleted.about': 'Siguen en la copia de seguridad hasta que depures la carpeta.',
+  'files.deleted.about': 'Siguen en la copia de seguridad hasta que purgues la carpeta.',
   'files.deleted.run': 'Para restaurar, ejecuta esto en el equipo de {node}',
   'files.unnamed': { one: 'Hay {n} archivo más que no aparece aquí.', other: 'Hay {n} archivos más que no aparecen aquí.' },
   'files.owner_only': 'Solo {user}, a quien pertenece la carpeta, puede aceptar cambios.',

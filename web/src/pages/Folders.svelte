@@ -2,6 +2,7 @@
   The roots of the browsable folders, or with ?song=ID the directories that have this song. -->
 <script lang="ts">
   import { Answer } from '../api/pager.svelte';
+  import type { Schemas } from '../api/types';
   import { directoriesOf, directoryPage } from '../folders/directories';
   import DirectoryRow from '../folders/DirectoryRow.svelte';
   import { roots } from '../folders/roots.svelte';
@@ -13,7 +14,7 @@
   import States from '../ui/States.svelte';
 
   const song = $derived(current().query.get('song'));
-  let answer = $state.raw<Answer<Awaited<ReturnType<typeof roots | typeof directoriesOf>>>>();
+  let answer = $state.raw<Answer<(Schemas['DirectoryName'] & Partial<Schemas['DirectoryWithPath']>)[]>>();
   $effect(() => {
     const id = song;
     answer = new Answer(async () => (id ? directoriesOf(id) : roots()));
@@ -29,7 +30,7 @@
 <ul>
   {#each answer?.value ?? [] as directory (directory.id)}
     <li>
-      {#if 'path' in directory}
+      {#if directory.path}
         <DirectoryRow {directory} label={directory.path.map(({ name }) => name).join(' / ')} />
       {:else}
         {#await directoryPage(directory.id, null, 1).catch(() => directory)}

@@ -1,0 +1,1 @@
+kadenza_fuzzer(folder_tree_fuzz LINK kadenza_services_folder_trees)
