@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""scripts/setup on other distributions. apt reads a made-up list of packages, and what it would install is only recorded."""
+import os
+import subprocess
+
+import pytest
+from kadenza import REPOSITORY
+
+APT_GET = """#!/bin/sh
+case $1 in
+  update) cp "$APT_HOME/offered" "$APT_HOME/state/lists/_archive_._Packages"; echo update >>"$APT_HOME/calls" ;;
+  install) echo "$*" >>"$APT_HOME/calls" ;;
+  *) exec /usr/bin/apt-get "$@" ;;
+esac
+"""
+
+
+class System:
+    def __init__(self, home, debian_version, offered):
+        self.home = home
+        for folder in ("bin", "state/lists/partial", "etc/apt.conf.d", "dpkg"):
+            (home / folder).mkdir(parents=True)
+        (home / "debian_version").write_text(debian_version + "\n")
+        (home / "offered").write_text(self.stanzas(offered, "Filename: none.deb"))
+        (home / "etc/sources.list").write_text("deb [trusted=yes] file:/archive ./\n")
+        (home / "apt.conf").write_text(f'Dir::Etc "{home}/etc"; Dir::State "{home}/state"; Dir::Cache "{home}";'
+                                       f'Dir::State::status "{home}/dpkg/status";\n')
+        (home / "bin/apt-get").write_text(APT_GET)
+        (home / "bin/apt-get").chmod(0o755)
+        self.set_installed([])
+
+    @staticmethod
+    def stanzas(names, field):
+        return "".join(f"Package: {name}\nVersion: 1\nArchitecture: all\nMaintainer: -\nDescription: -\n{field}\n\n"
+                       for name in names)
+
+    def set_installed(self, names):
+        (self.home / "dpkg/status").write_text(self.stanzas(["dpkg", *names], "Status: install ok installed"))
+
+    def set_up(self):
+        """Returns the result, and the words of each call to apt-get."""
+        if subprocess.run(["unshare", "--map-root-user", "--mount", "true"]).returncode != 0:
+            pytest.skip("needs a user namespace")
+        (self.home / "calls").write_text("")
+        result = subprocess.run(
+            ["unshare", "--map-root-user", "--mount", "sh", "-c",
+             'mount --bind "$APT_HOME/debian_version" /etc/debian_version && exec "$0" run', REPOSITORY / "scripts/setup"],
+            env=os.environ | {"PATH": f"{self.home}/bin:{os.environ['PATH']}", "APT_HOME": str(self.home),
+                              "APT_CONFIG": f"{self.home}/apt.conf", "DPKG_ADMINDIR": f"{self.home}/dpkg"},
+            capture_output=True, text=True)
+        return result, [line.split() for line in (self.home / "calls").read_text().splitlines()]
+
+
+def test_a_derivative_gets_the_packages_that_it_has_under_its_own_names(tmp_path):
+    offered = ["cmake", "libboost-json-dev", "libboost-json1.81-dev", "libboost-url1.81-dev", "libtag1-dev"]
+    system = System(tmp_path, "trixie/sid", offered)
+    result, [update, install] = system.set_up()
+    assert result.returncode == 0 and update == ["update"]
+    installed = [word for word in install[1:] if not word.startswith("-")]
+    assert installed == ["cmake", "libboost-json-dev", "libboost-url1.81-dev", "libtag1-dev"]
+    assert "apt lacks" in result.stderr and "libsqlitecpp-dev" in result.stderr
+
+    system.set_installed(installed)
+    result, calls = system.set_up()
+    assert result.returncode == 0 and calls == [] and "libtag" not in result.stderr
+
+
+def test_on_debian_a_package_that_apt_lacks_is_an_error(tmp_path):
+    result, calls = System(tmp_path, "13.1", ["cmake"]).set_up()
+    assert result.returncode == 1 and calls == [["update"]]
+    assert "libsqlitecpp-dev" in result.stderr and "main archive" in result.stderr
