@@ -238,6 +238,21 @@ def test_advice_the_journal_and_a_restore_on_a_new_machine(installed, next_tune)
     wait_song(machine, "Secretive")
 
 
+def test_a_reinstall_after_a_purge_finds_the_folders_of_the_same_node_only(installed, next_tune):
+    machine = installed()
+    machine.write("Music/01.mp3", next_tune(title="Kept"))
+    machine.run(f"{SET_UP}; {ADD_FOLDER}")
+    machine.run(f"sudo dpkg --purge kadenza; test ! -e /etc/kadenza; {INSTALL}")
+    wait_song(machine, "Kept")
+    machine.write("Music/02.mp3", next_tune(title="Later"))
+    machine.run("sudo kadenza folder scan ~/Music")
+    wait_song(machine, "Later")
+    assert "insecure memory" not in machine.run("sudo journalctl --sync; sudo journalctl --unit=kadenza")
+
+    machine.run(f"sudo dpkg --purge kadenza; sudo rm -r /var/lib/kadenza; {INSTALL}; {SET_UP}")
+    assert machine.run(f"{IN_SANDBOX} ls /home") == ""
+
+
 def test_an_upgrade_takes_the_folders_out_of_the_unit(installed, next_tune):
     machine, folder = installed(), 'Ana\'s "100%" Music'
     machine.write(f"{folder}/01.mp3", next_tune(title="Kept"))
