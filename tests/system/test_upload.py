@@ -252,3 +252,11 @@ def test_the_media_process_links_no_library_that_it_unmaps_but_others_lean_on():
     """It has shed what it does not need (src/services/media/worker/libraries.cpp): what is linked has to be known there."""
     dynamic = subprocess.run(["readelf", "-d", BINARY.parent / "kadenza-media"], stdout=subprocess.PIPE, text=True, check=True).stdout
     assert "libfmt" in dynamic and "libspdlog" not in dynamic
+
+
+def test_the_media_process_does_not_warn_where_it_cannot_lock_memory():
+    # Root may lock memory whatever its limit.
+    unprivileged = ["setpriv", "--bounding-set=-ipc_lock", "--inh-caps=-ipc_lock"] if os.geteuid() == 0 else []
+    result = subprocess.run(["prlimit", "--memlock=0", *unprivileged, BINARY.parent / "kadenza-media"],
+                            capture_output=True, text=True)
+    assert result.stderr.startswith("kadenza-media is started by"), result.stderr

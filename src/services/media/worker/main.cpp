@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <string>
 
+#include <dlfcn.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -24,6 +25,15 @@ bool is_socket(int descriptor) {
   struct stat status {};
   return ::fstat(descriptor, &status) == 0 && S_ISSOCK(status.st_mode);
 }
+
+/// FFmpeg may load libssh, whose constructor makes libgcrypt print "using insecure memory" wherever memory
+/// cannot be locked, as in many containers. This process has no secrets.
+void disable_gcrypt_warning(int /*count*/, char** /*arguments*/, char** /*environment*/) {
+  constexpr int kDisableSecmemWarn = 27;  // GCRYCTL_DISABLE_SECMEM_WARN
+  if (void* control = ::dlsym(RTLD_DEFAULT, "gcry_control"))
+    reinterpret_cast<unsigned (*)(int, ...)>(control)(kDisableSecmemWarn);
+}
+[[gnu::used, gnu::section(".preinit_array")]] constexpr auto kBeforeConstructors = &disable_gcrypt_warning;
 
 }  // namespace
 
