@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Stand-ins for the DNS providers, DNS and Let's Encrypt (Debian's pebble), on one host of the test internet."""
+import base64
 import hashlib
+import http.client
 import json
 import os
 import socket
@@ -21,7 +23,7 @@ CLOUDFLARE_NAME = f"music.{CLOUDFLARE_ZONE}"
 PROVIDERS = {"dedyn.io": "desec", "duckdns.org": "duckdns", "example": "cloudflare"}
 ZONES = (DESEC_NAME, DUCKDNS_NAME, CLOUDFLARE_ZONE)
 API_HOST = "api.example"
-TOKEN = "s3cret-dns-token"
+TOKEN = "s3cret-dns-token".ljust(40, "x")  # as long as Cloudflare's
 A, NS, SOA, TXT, AAAA = 1, 2, 6, 16, 28
 
 
@@ -99,7 +101,8 @@ class Providers(BaseHTTPRequestHandler):
                 status, text = 200, f"fl=1\nip={self.peer}\nts=1\n"
             elif url.path.startswith("/client/v4/"):
                 status, result = self.cloudflare(services, url.path, query, body)
-                text = json.dumps({"result": result} if status == 200 else {"errors": [{"message": result}]})
+                error = {"message": result} if isinstance(result, str) else result
+                text = json.dumps({"result": result} if status == 200 else {"errors": [error], "result": None})
             elif url.path == "/update":
                 status, text = 200, self.duckdns(services, query)
             else:
@@ -130,6 +133,9 @@ class Providers(BaseHTTPRequestHandler):
         return "\n".join(["OK", *("".join(services.records.get(key, [])) for key in keys), "UPDATED"])
 
     def cloudflare(self, services, path, query, body):
+        if len(self.headers.get("Authorization", "").removeprefix("Bearer ")) < 40:
+            return 400, {"code": 6003, "message": "Invalid request headers",
+                         "error_chain": [{"code": 6111, "message": "Invalid format for Authorization header"}]}
         if self.headers.get("Authorization") != f"Bearer {services.token}":
             return 403, "Invalid access token"
         if path == "/client/v4/zones":
@@ -174,6 +180,32 @@ class Providers(BaseHTTPRequestHandler):
                                 if kind == query.get("type") and name.endswith(DESEC_NAME)])
 
 
+class AuthorityWithoutDeactivation(BaseHTTPRequestHandler):
+    """A proxy for pebble that refuses to deactivate authorizations."""
+
+    def log_message(self, *arguments):
+        pass
+
+    def do_GET(self):
+        services = self.server.services
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if body and b"deactivated" in base64.urlsafe_b64decode(json.loads(body)["payload"] + "=="):
+            return self.send_error(500)
+        pebble = http.client.HTTPSConnection(services.address, 14000,
+                                             context=ssl.create_default_context(cafile=services.own_root))
+        services.host.call(pebble.request, self.command, self.path, body, dict(self.headers))
+        reply = pebble.getresponse()
+        self.send_response_only(reply.status)
+        for name, value in reply.getheaders():
+            if name != "Transfer-Encoding":
+                self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(reply.read())
+        pebble.close()
+
+    do_HEAD = do_POST = do_GET
+
+
 class Services:
     """`records` is the DNS: {(name, type): values}.
 
@@ -199,8 +231,11 @@ class Services:
         tls.load_cert_chain(self.own_root, key)
         self.servers = [self.host.call(socketserver.UDPServer, (self.address, 53), DnsOverUdp),
                         self.host.call(TcpServer, (self.address, 53), DnsOverTcp),
-                        self.host.call(DualStackServer, ("::", 443), Providers)]
-        self.servers[-1].socket = tls.wrap_socket(self.servers[-1].socket, server_side=True)
+                        self.host.call(DualStackServer, ("::", 443), Providers),
+                        self.host.call(TcpServer, (self.address, 14001), AuthorityWithoutDeactivation)]
+        self.directory_without_deactivation = f"https://{self.address}:14001/dir"
+        for server in self.servers[2:]:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
         for server in self.servers:
             server.services = self
             threading.Thread(target=server.serve_forever, daemon=True).start()

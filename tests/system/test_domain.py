@@ -59,6 +59,8 @@ def test_bad_input_changes_nothing(internet, new_services):
         ("other.dedyn.io", TOKEN, [], "not a domain of this deSEC account"),
         ("other.duckdns.org", TOKEN, [], "is not in its account"),
         (CLOUDFLARE_NAME, "wrong-" + TOKEN, [], "Invalid access token"),
+        (CLOUDFLARE_NAME, TOKEN[:-1], [], "Invalid request headers: Invalid format for Authorization header"),
+        (CLOUDFLARE_NAME, "0123456789abcdef" * 2 + "01234", [], "Global API Key"),
         ("music.other.example", TOKEN, [], "has no zone that contains"),
         (DESEC_NAME, TOKEN, [*settings, "--yes", "--port", 0], "1 to 65535"),
         ("https://" + DESEC_NAME, TOKEN, [], "not a domain name"),
@@ -72,6 +74,16 @@ def test_bad_input_changes_nothing(internet, new_services):
         assert status(node)["domain"] is None
     assert not services.records and services.issued() == 0
     assert TOKEN not in node.log()
+
+
+def test_authorizations_that_stay_valid_are_reported(internet, new_services):
+    services = new_services()
+    node = found(services.client(internet.host()), *SERVE)
+    result = succeeded(set_domain(node, services, DUCKDNS_NAME, *services.options()[2:], "--yes",
+                                  "--acme-directory", services.directory_without_deactivation))
+    warning = f"can still get certificates for {DUCKDNS_NAME}"
+    assert warning in result.stdout + result.stderr and warning in node.log()
+    assert status(node)["domain"]["certificate"] and services.issued() == 1
 
 
 def test_the_providers_retry_after_outlasts_a_restart(internet, new_services):
@@ -125,6 +137,7 @@ def test_cloudflare_on_port_443_in_a_home_with_broken_ipv6(internet, new_service
     assert "already has a record" in set_domain(node, services, f"www.{CLOUDFLARE_NAME}").stderr
     succeeded(set_domain(node, services, CLOUDFLARE_NAME, *services.options(), "--yes", "--port", 443))
     assert node.log().count("Deactivating auth") == 2 and "Unable to deactivate" not in node.log()
+    assert "can still get certificates" not in node.log()
     links = {link["works"]: link["url"] for link in wait_until(lambda: status(node)["domain"]["links"], "links")}
     assert links["outside"] == f"https://{CLOUDFLARE_NAME}"
     assert Phone(internet, services).curl(links["outside"] + "/healthz") == b"ok\n"

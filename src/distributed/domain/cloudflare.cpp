@@ -121,7 +121,7 @@ class Cloudflare final : public DnsProvider {
 
   core::Task<Outcome<boost::json::array>> results(HttpCall call) {
     KADENZA_CO_TRY(const std::string body, co_await send(call));
-    boost::json::error_code error;
+    boost::system::error_code error;
     const auto reply = boost::json::parse(body, error);
     const auto* result = reply.find_pointer("/result", error);
     if (result == nullptr || !result->is_array()) co_return unreadable_records();
@@ -137,7 +137,7 @@ class Cloudflare final : public DnsProvider {
   }
 
   static bool is_proxied(const boost::json::value& record) {
-    boost::json::error_code error;
+    boost::system::error_code error;
     const auto* proxied = record.find_pointer("/proxied", error);
     return proxied != nullptr && *proxied == true;
   }

@@ -85,7 +85,7 @@ std::unique_ptr<DnsProvider> make_desec(const Config& config, DnsProvider::Send 
 }
 
 core::Result<AddressRecords> parse_records(std::string_view body, RecordType type) {
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto sets = boost::json::parse(body, error);
   if (!sets.is_array()) return unreadable_records();
   AddressRecords records;

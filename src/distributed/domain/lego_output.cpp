@@ -54,6 +54,10 @@ core::Result<void> check_lego_flags(std::string_view help) {
   return {};
 }
 
+bool has_failed_deactivation(std::string_view output) {
+  return output.contains("Unable to deactivate") || output.contains("Unable to get the authorization");
+}
+
 bool is_authority_busy(const Failure& failure) {
   return failure.detail.is(core::message_ids::kDomainAuthorityBusy);
 }

@@ -18,6 +18,9 @@ std::optional<std::string> parse_challenge(std::string_view line, std::string_vi
 /// version "dev", so the number cannot be checked.
 core::Result<void> check_lego_flags(std::string_view help);
 
+/// Whether an order left an authorization valid. lego only logs that, and exits with 0.
+bool has_failed_deactivation(std::string_view output);
+
 /// Whether the certificate authority was overloaded. Such an attempt does not count against its rate limits.
 bool is_authority_busy(const Failure& failure);
 

@@ -17,11 +17,11 @@
 namespace kadenza::distributed::domain {
 namespace {
 
-/// Cloudflare's first error, deSEC's detail, or else the body, unless that is a web page.
-std::string provider_reason(const Config& config, const HttpReply& reply) {
-  boost::json::error_code error;
-  const auto json = boost::json::parse(reply.body, error);
+/// Cloudflare's first error with its cause, deSEC's detail, or else the body, unless that is a web page.
+std::string provider_reason(const Config& config, const HttpReply& reply, const boost::json::value& json) {
   std::string reason = string_at(json, "/errors/0/message") + string_at(json, "/detail");
+  if (const std::string cause = string_at(json, "/errors/0/error_chain/0/message"); !cause.empty())
+    reason += ": " + cause;
   if (reason.empty() && !reply.body.starts_with('<')) reason = reply.body;
   for (std::size_t at = 0;
        !config.token().empty() && (at = reason.find(config.token(), at)) != std::string::npos; at += 3)
@@ -29,7 +29,16 @@ std::string provider_reason(const Config& config, const HttpReply& reply) {
   return reason.empty() ? fmt::format("HTTP {}", reply.status) : excerpt(reason);
 }
 
-core::Error refusal_of(const Config& config, unsigned status, const std::string& reason) {
+/// Cloudflare's code for "Invalid request headers". The token is the only header that a user can get wrong.
+bool is_malformed_token(const boost::json::value& json) {
+  return core::json_number(core::json_at(json, "/errors/0/code")) == 6003;
+}
+
+core::Error refusal_of(const Config& config, const HttpReply& reply) {
+  boost::system::error_code error;
+  const auto json = boost::json::parse(reply.body, error);
+  const std::string reason = provider_reason(config, reply, json);
+  const unsigned status = reply.status;
   const bool desec = config.provider() == "desec";
   const bool denied = status == 401 || status == 403;
   if (desec && denied) {
@@ -44,6 +53,15 @@ core::Error refusal_of(const Config& config, unsigned status, const std::string&
                                                         "{} is not a domain of this deSEC account. Create it "
                                                         "at desec.io, or check its spelling. Its reply: {}",
                                                         config.name(), reason)};
+  }
+  if (config.provider() == "cloudflare" && is_malformed_token(json)) {
+    return {
+        core::Errc::kInvalidArgument,
+        core::message("domain_cloudflare_token_malformed",
+                      "This is not a Cloudflare API token: it may be cut short, or be the Global API Key. "
+                      "Create a token from the template “Edit zone DNS” for the zone of {}, copy all of "
+                      "it, then set the domain again. Its reply: {}",
+                      config.name(), reason)};
   }
   if (config.provider() == "cloudflare" && denied) {
     return {core::Errc::kInvalidArgument,
@@ -149,7 +167,7 @@ Outcome<> check_reply(const Config& config, const HttpReply& reply, core::WallTi
   auto retry_at = parse_retry_after(reply.retry_after, now);
   if (!retry_at && reply.status == 429) retry_at = now + std::chrono::minutes(5);
   if (retry_at) return std::unexpected(provider_busy(*retry_at));
-  return std::unexpected(refusal_of(config, reply.status, provider_reason(config, reply)));
+  return std::unexpected(refusal_of(config, reply));
 }
 
 }  // namespace kadenza::distributed::domain

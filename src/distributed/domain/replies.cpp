@@ -41,7 +41,7 @@ Outcome<std::string> parse_directory(const HttpReply& reply, const std::string& 
         core::Errc::kUnavailable,
         core::message("domain_clock_wrong", "This machine's clock is wrong by more than a day. Enable NTP."));
   }
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto directory = boost::json::parse(reply.body, error);
   if (reply.status != 200 || !directory.is_object() || !directory.get_object().contains("newOrder")) {
     return std::unexpected(

@@ -70,10 +70,21 @@ core::Task<domain::Outcome<domain::Certificate>> Certifier::validate(domain::Con
     co_return domain::Outcome<>();
   };
   Lego lego(store_, std::move(roots));
-  auto certificate = co_await lego.order(config, publish);
+  auto issued = co_await lego.order(config, publish);
   const std::string none;
   if (challenges > 0) (void)co_await dns->set_challenge(none);
-  co_return certificate;
+  if (!issued) co_return std::unexpected(issued.error());
+  if (issued->still_authorized) {
+    const auto warning = core::message(
+        "domain_still_authorized",
+        "The certificate works, but the authority did not deactivate the order's authorizations. A node that "
+        "you remove in the next 30 days can still get certificates for {}. If you do not trust its owner, "
+        "change to another name then.",
+        config.name());
+    core::log::warn("{}", warning);
+    progress(warning);
+  }
+  co_return std::move(issued->certificate);
 }
 
 core::Task<core::Result<domain::Certificate>> Certifier::order(domain::Config config,

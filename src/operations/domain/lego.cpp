@@ -130,8 +130,7 @@ core::Task<domain::Outcome<>> Lego::check_version() {
   co_return domain::Outcome<>();
 }
 
-core::Task<domain::Outcome<domain::Certificate>> Lego::order(domain::Config config,
-                                                             OnChallenge on_challenge) {
+core::Task<domain::Outcome<Lego::Issued>> Lego::order(domain::Config config, OnChallenge on_challenge) {
   Run command{config.name(),
               config.acme_directory(),
               {"--accept-tos", "--dns", "exec", "--dns.disable-cp", "run",
@@ -143,10 +142,10 @@ core::Task<domain::Outcome<domain::Certificate>> Lego::order(domain::Config conf
                            std::max(config.propagation_seconds(), kSuspendWithinSecondsMin))}};
   if (domain::has_record_sets(config))
     command.arguments.insert(command.arguments.begin(), {"--domains", "*." + config.name()});
-  KADENZA_CO_TRY_VOID(co_await run(std::move(command), std::move(on_challenge)));
+  KADENZA_CO_TRY(const std::string output, co_await run(std::move(command), std::move(on_challenge)));
   auto read = [this, &config] { return read_certificate(config); };
   KADENZA_CO_TRY(auto certificate, co_await core::run_on(store_.blocking, std::move(read)));
-  co_return certificate;
+  co_return Issued{std::move(certificate), domain::has_failed_deactivation(output)};
 }
 
 core::Task<domain::Outcome<>> Lego::revoke(domain::Certificate certificate) {

@@ -18,6 +18,10 @@ namespace kadenza::operations {
 class Lego {
  public:
   using OnChallenge = std::function<core::Task<domain::Outcome<>>(std::string value)>;
+  struct Issued {
+    domain::Certificate certificate;
+    bool still_authorized = false;  ///< its account can order further certificates without a challenge
+  };
 
   /// Finds lego in PATH. kUnavailable says how to install it.
   static core::Result<std::filesystem::path> find();
@@ -31,7 +35,7 @@ class Lego {
   core::Task<domain::Outcome<>> check_version();
   /// Registers a new account, orders a certificate with it and deactivates its authorizations. Gives up after
   /// 18 minutes.
-  core::Task<domain::Outcome<domain::Certificate>> order(domain::Config config, OnChallenge on_challenge);
+  core::Task<domain::Outcome<Issued>> order(domain::Config config, OnChallenge on_challenge);
   /// Revokes the certificate with the reason keyCompromise. Also succeeds for a certificate that is revoked
   /// already.
   core::Task<domain::Outcome<>> revoke(domain::Certificate certificate);

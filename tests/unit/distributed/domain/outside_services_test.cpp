@@ -98,6 +98,29 @@ TEST(LegoOutput, AVersionWithoutGlobalFlagsIsRefused) {
   EXPECT_FALSE(check_lego_flags("COMMANDS:\n run\n certificates\nGLOBAL OPTIONS:\n --help"));
 }
 
+TEST(LegoOutput, AFailedDeactivationIsOnlyInTheLog) {
+  const std::string start = "[INFO] Deactivating auth: https://ca.example/1\n";
+  EXPECT_FALSE(has_failed_deactivation(start));
+  EXPECT_TRUE(has_failed_deactivation(start + "[INFO] Unable to deactivate the authorization: URL\n"));
+  EXPECT_TRUE(has_failed_deactivation(start + "[INFO] Unable to get the authorization for: URL\n"));
+}
+
+TEST(DomainReplies, CloudflareRefusesAMalformedTokenWith400) {
+  Config config = attic();
+  config.set_provider("cloudflare");
+  const auto refusal = [&](const char* body) {
+    return check_reply(config, {400, body}, kStart).error().detail;
+  };
+  const auto malformed = refusal(R"({"errors":[{"code":6003,"message":"Invalid request headers",
+      "error_chain":[{"code":6111,"message":"Invalid format of secret-token"}]}]})");
+  EXPECT_EQ(malformed.id(), "domain_cloudflare_token_malformed");
+  EXPECT_TRUE(malformed.ends_with("Invalid request headers: Invalid format of ***"));
+  const auto other = refusal(R"({"errors":[{"code":1004,"message":"DNS Validation Error",
+      "error_chain":[{"code":9021,"message":"Invalid TTL"}]}]})");
+  EXPECT_EQ(other.id(), "domain_request_refused");
+  EXPECT_TRUE(other.ends_with("DNS Validation Error: Invalid TTL"));
+}
+
 TEST(DomainReplies, ARefusalHasTheProvidersReasonButNotTheToken) {
   for (const char* body : {R"({"detail":"blocked: secret-token"})",
                            R"({"errors":[{"message":"blocked: secret-token"}]})", "blocked:\x1bsecret-token"})
