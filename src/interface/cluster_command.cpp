@@ -330,7 +330,7 @@ ExitCode run_recover(const CommandLine& line, Console& console, const Recover& r
 }
 
 ExitCode run_rpc(const CommandLine& line, Console& console) {
-  json::error_code unreadable;
+  boost::system::error_code unreadable;
   json::value request = json::parse(line.rpc_options.request, unreadable);
   if (unreadable || !request.is_object()) {
     return misused(

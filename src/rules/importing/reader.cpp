@@ -5,7 +5,7 @@
 #include <new>
 #include <utility>
 
-#include <boost/json/memory_resource.hpp>
+#include <boost/container/pmr/memory_resource.hpp>
 #include <boost/json/parser.hpp>
 
 #include "core/message_ids.hpp"
@@ -23,7 +23,7 @@ constexpr std::size_t kJsonTreeBytesMax = 384U << 20U;
 constexpr std::size_t kImportJsonDepthMax = 48;
 
 /// A tree of tiny values takes 30 times the size of its text.
-class BoundedMemory final : public boost::json::memory_resource {
+class BoundedMemory final : public boost::container::pmr::memory_resource {
   void* do_allocate(std::size_t bytes, std::size_t /*alignment*/) override {
     if (bytes > left_) throw std::bad_alloc();
     left_ -= bytes;

@@ -330,7 +330,7 @@ core::Result<json::object> nsp_object(std::string_view text) {
   json::parse_options options;
   options.allow_comments = true;
   options.allow_trailing_commas = true;
-  json::error_code error;
+  boost::system::error_code error;
   json::parser parser(json::storage_ptr(), options);
   const std::string ended = std::string(text) + '\n';  // ends a comment on the last line
   const std::size_t parsed = parser.write(ended.data(), ended.size(), error);

@@ -28,7 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto& [label, addresses] : parse_records(text).value_or(AddressRecords())) {
     for (const std::string& address : addresses) KADENZA_CHECK(is_one_parameter(address));
   }
-  boost::json::error_code error;
+  boost::system::error_code error;
   const auto params = boost::json::parse(text, error);
   if (!params.is_object()) return 0;
   if (const auto config = parse_config(params.get_object(), std::nullopt)) {
