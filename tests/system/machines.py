@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""The README's commands for a cluster of several machines, run on test hosts."""
+"""The install guide's commands for a cluster of several machines, run on test hosts."""
 import json
 import re
 import shlex
@@ -13,13 +13,14 @@ from kadenza import BINARY, REPOSITORY, wait_until
 PASSWORD = "a long password"
 
 
-def readme_commands(name="README.md"):
+def guide_commands():
     """The words of each command that has `--data DIR`, without that and the program's name."""
-    lines = re.findall(r"^kadenza (.*--data DIR.*)$", (REPOSITORY / name).read_text(), re.MULTILINE)
+    guide = (REPOSITORY / "docs/guides/install.md").read_text()
+    lines = re.findall(r"^kadenza (.*--data DIR.*)$", guide, re.MULTILINE)
     return [shlex.split(line.replace("--data DIR", ""), comments=True) for line in lines]
 
 
-SERVE_FIRST, INVITE, SERVE_NEXT, ADD_ACCOUNT, SERVE_IPV6 = readme_commands()
+SERVE_FIRST, INVITE, SERVE_NEXT, ADD_ACCOUNT, SERVE_IPV6 = guide_commands()
 
 
 def operate(node, *arguments, **options):

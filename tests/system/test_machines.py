@@ -9,14 +9,13 @@ import pytest
 from cluster import base32, raw_id
 from kadenza import wait_until
 from machines import (ADD_ACCOUNT, PASSWORD, SERVE_IPV6, check_shared, first_node, form_cluster, logs_in,
-                      members_report, next_node, operate, readme_commands, refusal, root_of, token_of, trusts,
+                      members_report, next_node, operate, refusal, root_of, token_of, trusts,
                       wait_connected, warnings)
 from nemesis import partitioned
 
 
 @pytest.mark.timeout(600)
-def test_the_readmes_cluster_shares_a_real_album(hosts, album):
-    assert readme_commands("README.es.md") == readme_commands()
+def test_the_guides_cluster_shares_a_real_album(hosts, album):
     lan = hosts.lan()
     machines = [hosts.host(lan) for _ in range(3)]
     machines[2].limit_uplink(2e6)
