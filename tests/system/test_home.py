@@ -250,7 +250,7 @@ def test_a_reinstall_after_a_purge_finds_the_folders_of_the_same_node_only(insta
     assert "insecure memory" not in machine.run("sudo journalctl --sync; sudo journalctl --unit=kadenza")
 
     machine.run(f"sudo dpkg --purge kadenza; sudo rm -r /var/lib/kadenza; {INSTALL}; {SET_UP}")
-    assert machine.run(f"{IN_SANDBOX} ls /home") == ""
+    assert "Music" not in machine.run(f"{IN_SANDBOX} find /home")
 
 
 def test_an_upgrade_takes_the_folders_out_of_the_unit(installed, next_tune):
