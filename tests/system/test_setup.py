@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""scripts/setup on other distributions. apt reads a made-up list of packages, and what it would install is only recorded."""
+"""scripts/setup on other distributions. apt reads a made-up list of packages, and installs are only recorded."""
 import os
 import subprocess
 
@@ -44,7 +44,8 @@ class System:
         (self.home / "calls").write_text("")
         result = subprocess.run(
             ["unshare", "--map-root-user", "--mount", "sh", "-c",
-             'mount --bind "$APT_HOME/debian_version" /etc/debian_version && exec "$0" run', REPOSITORY / "scripts/setup"],
+             'mount --bind "$APT_HOME/debian_version" /etc/debian_version && exec "$0" run',
+             REPOSITORY / "scripts/setup"],
             env=os.environ | {"PATH": f"{self.home}/bin:{os.environ['PATH']}", "APT_HOME": str(self.home),
                               "APT_CONFIG": f"{self.home}/apt.conf", "DPKG_ADMINDIR": f"{self.home}/dpkg"},
             capture_output=True, text=True)
