@@ -11,8 +11,8 @@ import pytest
 from cluster import Cluster
 from fixtures import collection, mp3
 from kadenza import assert_problem, wait_until
-from retention.world import items
 from subsonic import new_app
+from test_browse import pages
 from test_folder_backup import add, wait_backed_up, write_collection
 from test_folders import folder, wait_song, write_album
 
@@ -88,16 +88,16 @@ def test_a_friends_tree_is_what_find_shows_while_her_node_is_off(new_node, tmp_p
     assert archive.read("Box/CD10/2 _&_.mp3") == (music / "Box/CD10/2 <&>.mp3").read_bytes()
     assert len(archive.namelist()) == 6
 
-    below = items(ben, f"/directories/{box}/songs", limit=4)
+    below = pages(ben, f"/directories/{box}/songs", limit=4)
     assert [song["title"] for song in below] == [f"Box {disc} {track}" for disc in (1, 2, 10) for track in (2, 10)]
-    shuffled = items(ben, f"/directories/{box}/songs", limit=4, seed=1)
+    shuffled = pages(ben, f"/directories/{box}/songs", limit=4, seed=1)
     assert shuffled != below and sorted(shuffled, key=below.index) == below
     places = ben.json(f"/songs/{walked['copy.mp3']['id']}/directories")["items"]
     assert [[step["name"] for step in place["path"]] for place in places] == [
         ["Ana's shelves"],
         ["Ana's shelves", "Names", "Café"],
     ]
-    root = items(ben, f"/directories/{places[0]['id']}", limit=2)
+    root = pages(ben, f"/directories/{places[0]['id']}", limit=2)
     assert [one.get("file") or one["directory"]["name"] for one in root] == ["Ana", "Box", "Names", "Phone", "copy.mp3"]
 
 

@@ -5,6 +5,7 @@ import hashlib
 import os
 import pty
 import shutil
+import subprocess
 
 from cluster import Cluster
 from fixtures import collection
@@ -163,6 +164,7 @@ def test_forgetting_a_folder_asks_at_a_terminal(new_node, tmp_path):
         keyboard, terminal = pty.openpty()
         with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb"):
             keys.write(answer)
-            result = node.cli("folder", "remove", music, "--forget", "--data", node.data, stdin=terminal)
+            result = subprocess.run([node.binary, "folder", "remove", music, "--forget", "--data", node.data],
+                                    env=node.environment(), stdin=terminal, capture_output=True, text=True)
         assert result.returncode == code and "only copy" in result.stderr
         assert len(folder(node, "list")["folders"]) == code

@@ -70,7 +70,7 @@
       {#if entry.directory}
         <DirectoryRow directory={entry.directory} />
       {:else if entry.song}
-        <SongRow song={entry.song} shortTitle={entry.cue_track ? undefined : entry.file} onplay={() => attempt(() => play(entry))} />
+        <SongRow song={entry.song} name={entry.cue_track ? undefined : entry.file} onplay={() => attempt(() => play(entry))} />
       {/if}
     {/snippet}
   </VirtualList>

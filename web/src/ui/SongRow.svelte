@@ -27,6 +27,8 @@
     showAlbum?: boolean;
     /** The title without the name of the work, which a heading shows. */
     shortTitle?: string;
+    /** Instead of the title, also for screen readers. */
+    name?: string;
     /** Who put it into the playlist that shows it. */
     addedBy?: string;
     /** Offers to remove the song from the playlist that shows it. */
@@ -34,7 +36,7 @@
     /** Instead of the heart and the menu, which need an account. */
     actions?: Snippet;
   }
-  let { song, onplay, lead = 'cover', showAlbum = true, shortTitle, addedBy, onremove, actions }: Props = $props();
+  let { song, onplay, lead = 'cover', showAlbum = true, name, shortTitle = name, addedBy, onremove, actions }: Props = $props();
 
   const current = $derived(player.song?.id === song.id);
   const starred = $derived(annotations.of('songs', song.id).starred !== null);
@@ -51,7 +53,7 @@
     {/if}
   </span>
   <span class="names">
-    <button class="title" aria-label={t('song.play', { title: song.title, artist: song.artist })}
+    <button class="title" aria-label={t('song.play', { title: name ?? song.title, artist: song.artist })}
       aria-current={current || undefined} onclick={onplay}><span class="clamp"><Highlighted text={shortTitle ?? song.title} field="title" highlights={song.highlights} /></span></button>
     <span class="byline muted"><span class="artist cut">{#if song.missing}<strong title={t('song.missing.why')}>{t('song.missing')}</strong>{' · '}{/if}<ArtistLinks {song} /></span>
       {#if addedBy}<span class="adder cut" title={t('credits.added_by', { name: addedBy })}><User size={13} role="img" aria-label={t('credits.filter')} /> {addedBy}</span>{/if}</span>

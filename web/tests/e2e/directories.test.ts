@@ -40,7 +40,7 @@ it('walks a friend’s directories and plays them', async () => {
   const main = page.getByRole('main');
   const heading = (name: string) => page.getByRole('heading', { level: 1, name, exact: true }).waitFor();
   async function walk(name: string): Promise<string[]> {
-    await main.getByRole('list').getByRole('link', { name, exact: true }).click();
+    await main.getByRole('list').getByTitle(name, { exact: true }).click();
     await heading(name);
     const rows = main.getByRole('list', { name, exact: true });
     await rows.getByRole('listitem').first().waitFor();
