@@ -68,13 +68,20 @@ std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const F
                       needed_mb, free_mb, online, id)};
   }
   if (!fits) {
-    return Verdict::Cause{
-        "no_space",
+    auto advice =
         core::message("folder_backup_no_space",
                       "The rest of the backup needs {} MB, and {} MB are free on {}. Free some space or "
                       "raise --capacity there, or add a node. “kadenza trash empty” frees the old versions "
                       "that are no longer needed.",
-                      needed_mb, free_mb, online)};
+                      needed_mb, free_mb, online);
+    if (coverage.deleted.count > 0) {
+      advice =
+          core::message("folder_backup_no_space_deleted",
+                        "{} The backup also keeps deleted files: {}. If you no longer want them, first run "
+                        "“kadenza folder prune {} --all”; --dry-run lists their songs.",
+                        advice, coverage.deleted.count, id);
+    }
+    return Verdict::Cause{"no_space", std::move(advice)};
   }
   if (!stalled) return std::nullopt;
   return Verdict::Cause{

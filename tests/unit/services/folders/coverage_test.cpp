@@ -51,6 +51,11 @@ TEST(FolderVerdicts, CallABackupStalledOnlyWhenItsLargestFileHadTimeToArrive) {
   const auto verdict = judge({}, coverage);
   EXPECT_EQ(verdict.state, Verdict::State::kStuck);
   EXPECT_EQ(verdict.causes.at(0).kind, "stalled");
+
+  coverage.bytes_left = coverage.largest_left = 1'000'000'000'000'000;
+  EXPECT_FALSE(judge({}, coverage).causes.at(0).detail.contains("prune"));
+  coverage.deleted.count = 5;
+  EXPECT_TRUE(judge({}, coverage).causes.at(0).detail.contains("prune"));
 }
 
 TEST(FolderCoverages, NeverCallACueImageExact) {
