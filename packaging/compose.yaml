@@ -1,4 +1,4 @@
-# Three nodes on one machine, to try a cluster. The first start:
+# Three nodes on one machine, to try a cluster. For a real node, use node/compose.yaml. The first start:
 #   docker compose up -d --wait one && docker compose logs one    # shows the password of admin
 #   TOKEN=$(docker compose exec -T one kadenza cluster invite) docker compose up -d --no-deps two
 #   TOKEN=$(docker compose exec -T one kadenza cluster invite) docker compose up -d --no-deps three

@@ -1,0 +1,39 @@
+# One Kadenza node. Edit the address and the music's path, then run:
+#   docker compose up -d --wait && docker compose logs    # shows the password of admin
+# docs/guides/container.md has the other steps.
+name: kadenza
+services:
+  kadenza:
+    image: kadenza
+    pull_policy: never
+    restart: unless-stopped
+    # Any user that can read the music. `id` shows your numbers.
+    user: "1000:1000"
+    environment:
+      # This host's address, for listeners and for other nodes.
+      KADENZA_PUBLIC_URL: https://192.168.1.7:4747
+      KADENZA_ADVERTISE: 192.168.1.7:4748
+      KADENZA_NAME: attic
+      KADENZA_FOLDER: /music
+      # To join a friend: the token from their `kadenza cluster invite`.
+      KADENZA_JOIN: ""
+      # Behind a reverse proxy: its address or network, such as 172.16.0.0/12.
+      KADENZA_TRUSTED_PROXIES: ""
+      # An Apprise URL that is told when music is at risk, such as ntfys://ntfy.example/my-topic.
+      KADENZA_NOTIFY: ""
+    volumes:
+      - /path/to/music:/music:ro
+      - data:/var/lib/kadenza
+    ports:
+      - 4747:4747
+      - 4748:4748
+      - 4748:4748/udp
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    init: true
+    stop_grace_period: 1m
+
+volumes:
+  data: {}
