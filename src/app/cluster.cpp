@@ -272,7 +272,8 @@ Result<void> Cluster::build() {
        .unreached = [this] { return status_->unreached(); },
        .check_removal = [this](enrolment::Member member) { return check_removal(std::move(member)); },
        .admins = [this] { return admin_names(); },
-       .sign_out_all = [this] { return membership_->sign_out_all(); }});
+       .sign_out_all = [this] { return membership_->sign_out_all(); },
+       .lan_only_advice = operations::container_address_warning(options_.network)});
   const enrolment::CallJson call = [this](kademlia::Contact to, std::string method, std::string request,
                                           core::Deadline deadline) {
     return rpc::call_json(*peers_, to, std::move(method), std::move(request), deadline);

@@ -111,6 +111,8 @@ views::HttpOptions http_options(const interface::ServeOptions& options, std::opt
   http.tls = std::move(tls);
   http.limits.upload_bytes = std::min(options.upload_limit, services::formats::kSongBytesMax);
   if (options.public_url) http.public_url = options.public_url->url;
+  http.trusted_proxies = options.trusted_proxies;
+  http.insecure_http = options.insecure_http || options.trusted_proxies.empty();
   http.version = KADENZA_VERSION;
   return http;
 }
@@ -555,6 +557,9 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
     return admin ? admin->key() : std::string(services::accounts::kFirstUser);
   };
   account_parts.check_writable = [this] { return check_writable(); };
+  account_parts.check_links = [this, address = operations::check_public_address(options)] {
+    return cluster_domain && !cluster_domain->best_url().empty() ? Result<void>() : address;
+  };
   if (cluster) account_parts.unreached = [this] { return cluster->status().unreached(); };
   distributed::control::add_account_commands(control, std::move(account_parts));
   return control.start(options.data);

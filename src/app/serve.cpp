@@ -28,6 +28,8 @@
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/stopped_node.hpp"
+#include "operations/https/public_urls.hpp"
+#include "operations/joining/standing.hpp"
 #include "operations/storage/data_folder.hpp"
 
 namespace kadenza::app {
@@ -50,14 +52,22 @@ void show_generated_password(Node& node) {
   }
 }
 
-void announce(Node& node, const std::filesystem::path& data) {
+void announce(Node& node, const interface::ServeOptions& options) {
+  const auto& data = options.data;
   const auto urls = node.urls();
   const auto public_urls = node.public_urls();
   const auto say = [](const std::string& line) { fmt::print("{}\n", line); };
-  for (const auto& url : public_urls) say(trf("Kadenza is ready at {}", url));
+  if (const auto known = operations::check_public_address(options)) {
+    for (const auto& url : public_urls) say(trf("Kadenza is ready at {}", url));
+  } else {
+    say(interface::translated(known.error().detail));
+  }
   if (public_urls != urls) say(trf("It listens at {}", fmt::format("{}", fmt::join(urls, ", "))));
-  if (const auto endpoint = node.network_endpoint())
-    say(trf("Other nodes reach it at {} (UDP and TCP)", *endpoint));
+  if (const auto endpoint = node.network_endpoint()) {
+    const auto warning = operations::container_address_warning(*options.network);
+    say(warning ? interface::translated(*warning)
+                : trf("Other nodes reach it at {} (UDP and TCP)", *endpoint));
+  }
   if (node.began_cluster()) {
     say(interface::is_service_folder(data) ? interface::tr("It has created a new cluster; each further node "
                                                            "needs a token: sudo kadenza cluster invite")
@@ -94,7 +104,7 @@ void report_start(Node& node, const interface::ServeOptions& options, const core
   if (options.json) {
     announce_in_json(node, started);
   } else if (started) {
-    announce(node, options.data);
+    announce(node, options);
   } else {
     fmt::print(stderr, "{}kadenza: {}\n", logs_to_journal() ? "<3>" : "",
                trf("the node cannot start: {}", interface::translated(started.error().detail)));

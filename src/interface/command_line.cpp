@@ -268,6 +268,9 @@ void CommandLine::add_https_options() {
                             tr("Public domain that the authority may also certify; set on the issuer before "
                                "its first certificate")),
           tr("DOMAIN"));
+  several(serve->add_option("--trusted-proxies", serve_.trusted_proxies,
+                            tr("Reverse proxies that may use plain HTTP: addresses or networks")),
+          tr("ADDRESS"));
   serve_setting(
       serve->add_option("--tls-cert", serve_.tls_certificate, tr("Certificate chain (PEM), for https")),
       file);
@@ -745,6 +748,7 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   options.https = serve_.https;
   options.https_names = serve_.https_names;
   options.https_domains = serve_.https_domains;
+  KADENZA_TRY(options.trusted_proxies, parse_trusted_proxies(serve_.trusted_proxies));
   options.insecure_http = serve_.insecure_http;
   options.require_data = serve_.require_data;
   options.log_level = log_level();

@@ -232,6 +232,7 @@ class CommandLine {
     bool https = false;
     std::vector<std::string> https_names;
     std::vector<std::string> https_domains;
+    std::vector<std::string> trusted_proxies;
     std::string tls_certificate;
     std::string tls_key;
     unsigned threads = 0;

@@ -119,6 +119,28 @@ core::Result<PublicUrl> parse_public_url(std::string_view text) {
   return PublicUrl{std::move(url), parsed->host};
 }
 
+core::Result<std::vector<core::AddressRange>> parse_trusted_proxies(const std::vector<std::string>& texts) {
+  constexpr std::size_t kProxiesMax = 64;
+  if (texts.size() > kProxiesMax) {
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        trf("trusted-proxies takes at most {} entries. Name their network instead.", kProxiesMax));
+  }
+  std::vector<core::AddressRange> ranges;
+  for (const std::string& text : texts) {
+    const auto range = core::parse_address_range(core::trimmed(text));
+    if (!range) {
+      return core::fail(
+          core::Errc::kInvalidArgument,
+          trf("“{}” is not valid in trusted-proxies. Give the proxy's IP address or network, like "
+              "172.18.0.5 or 172.18.0.0/16, without a name or port.",
+              text));
+    }
+    ranges.push_back(*range);
+  }
+  return ranges;
+}
+
 core::Result<std::uint64_t> parse_size(std::string_view text) {
   constexpr std::pair<std::string_view, std::uint64_t> kUnits[] = {{"", 1},
                                                                    {"B", 1},
@@ -175,13 +197,12 @@ core::Result<void> check_serve_options(const ServeOptions& options) {
                       tr("--https-name sets a name in the cluster's certificate; it requires --https."));
   }
   const auto open = std::ranges::find_if_not(options.http, &ListenAddress::is_loopback);
-  if (open != options.http.end() && !tls && !options.insecure_http) {
+  if (open != options.http.end() && !tls && !options.insecure_http && options.trusted_proxies.empty()) {
     return core::fail(
         core::Errc::kInvalidArgument,
         trf("{} can be reached from other machines, and without TLS passwords and music would cross the "
-            "network readable by everyone. Give --https, --tls-cert and --tls-key, or --insecure-http if "
-            "something "
-            "else encrypts (a reverse proxy, a private network).",
+            "network readable by everyone. Give --https, --tls-cert and --tls-key, --trusted-proxies "
+            "behind a reverse proxy, or --insecure-http in a private network.",
             open->host));
   }
   if (options.network) return check_network(*options.network);

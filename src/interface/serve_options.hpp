@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/address_range.hpp"
 #include "core/error.hpp"
 #include "core/log.hpp"
 
@@ -88,6 +89,7 @@ struct ServeOptions {
   bool https = false;                      ///< with a certificate of the cluster's web authority
   std::vector<std::string> https_names;    ///< hosts for which that certificate has to be good
   std::vector<std::string> https_domains;  ///< that a new web authority may certify besides private ones
+  std::vector<core::AddressRange> trusted_proxies;
   core::log::Level log_level = core::log::Level::kInfo;
   LogFormat log_format = LogFormat::kText;
   bool json = false;           ///< how the start went is said in one line of JSON
@@ -105,6 +107,9 @@ core::Result<ListenAddress> parse_peer_address(std::string_view text);
 /// "https://HOST[:PORT][/PATH]" or http.
 core::Result<PublicUrl> parse_public_url(std::string_view text);
 
+/// At most 64 addresses or networks.
+core::Result<std::vector<core::AddressRange>> parse_trusted_proxies(const std::vector<std::string>& texts);
+
 /// "500GB", "1.5 TiB", "1000": kB, MB… are powers of 1000, KiB, MiB… of 1024. More than 0 bytes.
 core::Result<std::uint64_t> parse_size(std::string_view text);
 
@@ -115,7 +120,8 @@ core::Result<std::chrono::seconds> parse_duration(std::string_view text);
 core::Error listens_to_itself(std::string_view host);
 
 /// What each option alone cannot tell: TLS is complete, plain HTTP stays on this machine unless
-/// insecure_http, and a node that shall reach others on other machines does not listen on loopback.
+/// insecure_http or for trusted proxies, and a node that shall reach others on other machines does not listen
+/// on loopback.
 core::Result<void> check_serve_options(const ServeOptions& options);
 
 /// $XDG_DATA_HOME/kadenza, by default ~/.local/share/kadenza; /var/lib/kadenza without a home.

@@ -4,7 +4,7 @@ find_package(fmt REQUIRED)
 # What a node does for its operator. It uses real sockets, files and processes, so the simulator does not link it.
 kadenza_library(kadenza_operations
   SOURCES
-    child_process.cpp
+    child_process.cpp container.cpp
     doctor/checks.cpp doctor/doctor.cpp
     domain/certifier.cpp domain/code_relay.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp
     domain/publisher.cpp domain/store.cpp domain/web_client.cpp
@@ -17,7 +17,7 @@ kadenza_library(kadenza_operations
     problems/apprise.cpp problems/kinds.cpp problems/monitor.cpp problems/notification.cpp problems/notifier.cpp
     problems/problem_list.cpp problems/safety_report.cpp
     scrobbling.cpp
-    storage/ballast.cpp storage/data_folder.cpp storage/json_file.cpp
+    storage/ballast.cpp storage/data_folder.cpp storage/folder_access.cpp storage/json_file.cpp
   LINK
     kadenza_distributed kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_connectivity
     kadenza_distributed_control kadenza_distributed_domain kadenza_distributed_enrolment

@@ -18,6 +18,7 @@
 #include "core/source.hpp"
 #include "views/dispatch.hpp"
 #include "views/http_date.hpp"
+#include "views/plain_http.hpp"
 #include "views/problem.hpp"
 
 namespace kadenza::views {
@@ -64,21 +65,6 @@ Response subsonic_too_long(const Environment& environment, std::string_view star
   return response;
 }
 
-/// Browsers are led there, programs are told.
-Response encrypted_address(const http::request_header<>& head) {
-  const auto url = "https://" + std::string(head[http::field::host]);
-  const bool is_browser = head[http::field::accept].find("text/html") != std::string_view::npos;
-  const bool leads = is_browser && head.method() == http::verb::get && head.target().starts_with('/');
-  auto response =
-      leads ? empty_response(http::status::permanent_redirect)
-            : problem(
-                  http::status::upgrade_required, "https_needed",
-                  core::message("https_required",
-                                "This address requires https for connections from other machines: {}", url));
-  if (leads) response.add("Location", url + std::string(head.target()));
-  return response;
-}
-
 }  // namespace
 
 Connection::Connection(Transport::Socket socket, asio::ip::tcp::endpoint peer, SSL_CTX* tls,
@@ -86,7 +72,9 @@ Connection::Connection(Transport::Socket socket, asio::ip::tcp::endpoint peer, S
     : environment_(environment),
       peer_(std::move(peer)),
       executor_(socket.get_executor()),
-      transport_(std::move(socket), tls) {}
+      transport_(std::move(socket), tls),
+      port_has_tls_(tls != nullptr),
+      from_trusted_proxy_(core::is_within(peer_.address(), environment.options.trusted_proxies)) {}
 
 void Connection::stop_soon() {
   asio::dispatch(executor_, [self = shared_from_this()] {
@@ -107,6 +95,8 @@ core::Task<void> Connection::run() {
       const bool open = co_await open_tls();
       if (!open) co_return;
     }
+    const bool open_to_all = transport_.is_tls() || (!port_has_tls_ && environment_.options.insecure_http);
+    unencrypted_ = !open_to_all && !from_loopback() && !from_trusted_proxy_;
     // By the time the others have had their turn, the next request has mostly come: one vain read is spared.
     while (co_await answer_one()) co_await transport_.let_others_run();
   } catch (const boost::system::system_error&) {
@@ -124,7 +114,6 @@ core::Task<bool> Connection::open_tls() {
     co_return !error;
   }
   transport_.speak_plainly();
-  unencrypted_ = !from_loopback();
   co_return true;
 }
 
@@ -157,11 +146,12 @@ core::Task<bool> Connection::answer_one() {
   request.deadline = began + environment_.options.timeouts.call;
   request.peer = peer_.address();
   request.from_loopback = from_loopback();
+  request.from_trusted_proxy = from_trusted_proxy_;
   request.over_tls = transport_.is_tls();
   Dispatched done{{}, "none"};
   auto target = parse_target(message.target());
   if (unencrypted_) {
-    done.response = encrypted_address(message);
+    done.response = refuse_plain_http(message, request.peer, port_has_tls_);
   } else if (target) {
     request.target = std::move(*target);
     done = co_await dispatch(environment_, request);
@@ -186,7 +176,7 @@ core::Task<bool> Connection::answer_one() {
   const auto took = environment_.clock.now() - began;
   environment_.metrics.request_done(std::string_view(http::to_string(message.method())), done.route, status,
                                     took, sent_bytes_);
-  log(status, request.principal ? request.principal->login() : "-", took);
+  log(request, status, took);
   if (failed) co_return false;
   if (!keep_alive) {
     co_await linger();
@@ -325,15 +315,17 @@ std::optional<Response> Connection::refusal_of(const Parser::value_type& head) c
   return std::nullopt;
 }
 
-void Connection::log(unsigned status, std::string_view user, std::chrono::nanoseconds took) const {
+void Connection::log(const Request& request, unsigned status, std::chrono::nanoseconds took) const {
   if (!environment_.access_log || !environment_.access_log->should_log(spdlog::level::info)) return;
   const auto& head = parser_->get();
   const bool hide_searches = !environment_.access_log->should_log(spdlog::level::debug);
-  const auto line = fmt::format(
-      "{} \"{} {}\" {} {} {:.3f} ms user={} id={}", peer_.address().to_string(),
-      std::string_view(head.method_string()),
-      redacted(head.target().substr(0, environment_.options.limits.target_bytes), hide_searches), status,
-      sent_bytes_, std::chrono::duration<double, std::milli>(took).count(), user, request_id_);
+  const auto line =
+      fmt::format("{} \"{} {}\" {} {} {:.3f} ms user={} id={}",
+                  (from_trusted_proxy_ ? request.client() : request.peer).to_string(),
+                  std::string_view(head.method_string()),
+                  redacted(head.target().substr(0, environment_.options.limits.target_bytes), hide_searches),
+                  status, sent_bytes_, std::chrono::duration<double, std::milli>(took).count(),
+                  request.principal ? request.principal->login() : "-", request_id_);
   environment_.access_log->log(spdlog::level::info, line);
 }
 

@@ -63,7 +63,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   core::Result<std::size_t> parse_body(std::span<std::uint8_t> out);
   core::Error why_body_stopped();
   std::uint64_t body_left() const;
-  void log(unsigned status, std::string_view user, std::chrono::nanoseconds took) const;
+  void log(const Request& request, unsigned status, std::chrono::nanoseconds took) const;
 
   static constexpr std::string_view kBodyTooSlow = "The request body timed out or is incomplete.";
 
@@ -71,6 +71,8 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   boost::asio::ip::tcp::endpoint peer_;
   boost::asio::any_io_executor executor_;
   Transport transport_;
+  bool port_has_tls_;
+  bool from_trusted_proxy_;
   boost::asio::cancellation_signal cancel_;
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
@@ -82,7 +84,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   bool body_timed_out_ = false;
   bool any_rate_ = false;
   bool idle_ = true;
-  bool unencrypted_ = false;  ///< from another machine, where TLS is spoken
+  bool unencrypted_ = false;  ///< plain HTTP from a peer that may not use it
   std::string request_id_;
   std::string head_;              ///< of the answer under way
   std::uint64_t sent_bytes_ = 0;  ///< of the answer under way

@@ -48,7 +48,8 @@ core::Result<std::string_view> presented_token(const Route& route, const Request
 bool is_local(const Request& request) {
   constexpr std::array<std::string_view, 4> kForwarding{"Forwarded", "Via", "X-Forwarded-For", "X-Real-IP"};
   const auto has = [&](std::string_view name) { return request.fields.count(name) > 0; };
-  if (!request.from_loopback || std::ranges::any_of(kForwarding, has)) return false;
+  if (!request.from_loopback || request.from_trusted_proxy || std::ranges::any_of(kForwarding, has))
+    return false;
   const auto host = boost::urls::parse_authority(request.field(http::field::host).value_or("localhost"));
   return host && core::is_loopback(host->host_address());
 }

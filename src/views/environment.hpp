@@ -76,7 +76,7 @@ struct Environment {
   core::Quota uploads{options.limits.uploads};  ///< under way, by user
   Budgets budgets{options.limits};
   CoverLoader covers{library, clock, budgets};
-  ConnectionGate gate{options.limits};
+  ConnectionGate gate{options.limits, options.trusted_proxies};
   Visitors visitors{options.limits, budgets};
 
   core::Result<void> check_writable() const { return write_check ? write_check() : core::Result<void>(); }

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "core/address_range.hpp"
+
 namespace kadenza::views {
 
 /// Where the server listens. `host`: an IPv4 or IPv6 address, or a name of this machine; port 0 = any free.
@@ -74,6 +76,9 @@ struct HttpOptions {
   /// Whose pages may use the API (CORS): "https://music.example:4747"; "*": anybody's. They gain nothing by
   /// it without a token of their own, and a player whose node has died goes on with another.
   std::vector<std::string> allowed_origins{"*"};
+  /// Reverse proxies that may use plain HTTP and name their clients.
+  std::vector<core::AddressRange> trusted_proxies = {};
+  bool insecure_http = true;        ///< false: a listener without TLS serves only those proxies and loopback
   std::string public_url;           ///< without a final slash; empty = not configured
   bool ready = true;                ///< whether /readyz says so from the start
   std::string version = "unknown";  ///< for /metrics and the Server field

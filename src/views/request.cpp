@@ -15,13 +15,17 @@ namespace kadenza::views {
 using core::Errc;
 using core::fail;
 
-std::string Request::source() const {
+boost::asio::ip::address Request::client() const {
   const auto [first, end] = fields.equal_range("X-Forwarded-For");
   std::string_view list;
-  if (from_loopback && first != end) list = std::prev(end)->value();
+  if ((from_loopback || from_trusted_proxy) && first != end) list = std::prev(end)->value();
   boost::system::error_code none;
-  const auto client = boost::asio::ip::make_address(list.substr(list.find_last_of(", \t") + 1), none);
-  return core::source_of(none ? peer : client).to_string();
+  const auto named = boost::asio::ip::make_address(list.substr(list.find_last_of(", \t") + 1), none);
+  return none ? peer : named;
+}
+
+std::string Request::source() const {
+  return core::source_of(client()).to_string();
 }
 
 void join_list_fields(http::fields& fields) {

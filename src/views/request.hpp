@@ -53,11 +53,14 @@ struct Request {
   std::optional<core::Principal> principal;  ///< set on routes that need a log-in
   boost::asio::ip::address peer;
   bool from_loopback = false;
+  bool from_trusted_proxy = false;
   bool over_tls = false;
   core::Receipt receipt = {};  ///< also in `principal`; decides the header Kadenza-Replicated
 
-  /// Whom it counts as coming from (core::source_of()). Behind a reverse proxy on this machine that is the
-  /// last address of X-Forwarded-For: the proxy wrote that one, the client may have made up those before it.
+  /// The peer, or behind a trusted proxy or one on this machine the last address of X-Forwarded-For: the
+  /// proxy wrote that one, the client may have made up those before it.
+  boost::asio::ip::address client() const;
+  /// Whom it counts as coming from: core::source_of() the client.
   std::string source() const;
   /// The path under which a reverse proxy serves this node, without a final slash. Empty unless it is a plain
   /// path.

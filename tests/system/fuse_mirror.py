@@ -65,8 +65,8 @@ class FuseMirror:
         source.mkdir()
         path.mkdir(parents=True)
 
-    def mount(self):
-        server = subprocess.Popen([sys.executable, __file__, self.path], cwd=self.source)
+    def mount(self, *flags):
+        server = subprocess.Popen([sys.executable, __file__, self.path, *flags], cwd=self.source)
         self.servers.append(server)
         wait_until(lambda: server.poll() is not None or self.path.is_mount(), "FUSE is mounted")
         if server.returncode is not None:
@@ -91,4 +91,4 @@ class FuseMirror:
 
 if __name__ == "__main__":
     fusepy.FUSE(Operations(), sys.argv[1], foreground=True, nothreads=True, use_ino=True,
-                attr_timeout=0, entry_timeout=0)
+                attr_timeout=0, entry_timeout=0, **dict.fromkeys(sys.argv[2:], True))

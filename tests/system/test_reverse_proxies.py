@@ -49,6 +49,9 @@ def test_the_player_and_the_api_work_behind_the_example(new_node, next_tune, tmp
             assert urljoin(link, re.search(r'<base href="([^"]*)"', page)[1]) == f"{url}/"
             assert node.http.post(f"{url}/api/v1/session/code").json()["url"].startswith(f"{url}/#code=")
 
+            queue = requests.get(f"{url}/rest/ping", params={"id": [added.json()["song"]["id"]] * 2000}, timeout=60)
+            assert queue.status_code == 200 and "subsonic-response" in queue.text
+
             player = Player.of_new_user(node, "ac/dc")
             poll = player.waiting_poll(through=url)
             opened = requests.post(f"{url}/api/v1/listening/ac%2Fdc/commands", json={"action": "open"},

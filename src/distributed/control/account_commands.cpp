@@ -121,6 +121,7 @@ Reply sign_in_link(const AccountParts& parts, json::object params) {
   if (user.disabled)
     co_return fail(Errc::kConflict,
                    core::message("target_account_disabled", "This account is disabled. Enable it first."));
+  if (parts.check_links) KADENZA_CO_TRY_VOID(parts.check_links());
   const std::vector<std::string> urls = parts.urls();
   if (urls.empty())
     co_return fail(Errc::kUnavailable,
@@ -186,6 +187,7 @@ Reply invite(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const std::string label, text_param(params, "label"));
   const auto* seconds = params["expires_seconds"].if_int64();
   if (seconds == nullptr) co_return fail(Errc::kInvalidArgument, "the number “expires_seconds” is missing");
+  if (parts.check_links) KADENZA_CO_TRY_VOID(parts.check_links());
   auto inviting = parts.users.invite(role, label, "", std::chrono::seconds(*seconds));
   KADENZA_CO_TRY(const auto invitation, co_await std::move(inviting));
   json::object answer = in_json(invitation);

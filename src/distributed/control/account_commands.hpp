@@ -18,8 +18,9 @@ struct AccountParts {
   std::function<std::vector<std::string>()> urls;  ///< where listeners reach the node; none while it starts
   /// The members that lack a change, as `[{id, name}]`; null on a standalone node.
   std::function<core::Task<boost::json::array>()> unreached;
-  std::function<core::Result<void>()> check_writable;  ///< why changes are refused
-  std::function<std::string()> host_admin = nullptr;   ///< the user of a command that names none
+  std::function<core::Result<void>()> check_writable;         ///< why changes are refused
+  std::function<std::string()> host_admin = nullptr;          ///< the user of a command that names none
+  std::function<core::Result<void>()> check_links = nullptr;  ///< why a link to the node would not open
 };
 
 /// Adds what `kadenza account` asks for (docs/reference/control-socket.md).

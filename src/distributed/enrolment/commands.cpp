@@ -115,7 +115,8 @@ Task<Result<json::value>> invite(Inviter inviter, json::object params) {
   for (const std::string& address : token->addresses) addresses.emplace_back(address);
   json::array warnings;
   if (const auto warning = reach_warning(*token))
-    warnings.push_back(core::with_message({{"code", "lan_only"}}, *warning));
+    warnings.push_back(
+        core::with_message({{"code", "lan_only"}}, inviter.reports.lan_only_advice.value_or(*warning)));
   json::object answer{{"token", token->text()},
                       {"command", join_command(*token)},
                       {"expires", written(token->expires)},

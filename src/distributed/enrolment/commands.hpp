@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "core/clock.hpp"
@@ -22,6 +23,8 @@ struct ClusterReports {
   std::function<boost::json::array()> admins;  ///< login names
   /// Ends every credential but the passwords.
   std::function<core::Task<core::Result<void>>()> sign_out_all;
+  /// Replaces the general advice for a token that works only in the local network.
+  std::optional<core::Message> lan_only_advice = std::nullopt;
 };
 
 /// Adds what `kadenza cluster` asks for: invite, members, issuer.add, remove, export.

@@ -200,7 +200,8 @@ Task<Result<void>> Https::prepare() {
   if (!refreshed) core::log::warn("cannot renew the HTTPS certificate: {}", refreshed.error().detail);
   if (!held->has_intermediate()) core::log::warn("{}", direct_root_warning());
   if (const auto name = identity::web_name(public_host(options_.serve).value_or(""));
-      name && std::ranges::count(identity::names_of(held->certificate), *name) == 0)
+      name && options_.serve.trusted_proxies.empty() &&
+      std::ranges::count(identity::names_of(held->certificate), *name) == 0)
     core::log::warn(
         "the private certificate does not cover {}; public-url needs the cluster's domain or a reverse proxy",
         *name);

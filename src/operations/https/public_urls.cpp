@@ -2,23 +2,31 @@
 #include "operations/https/public_urls.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "core/loopback.hpp"
 #include "distributed/identity/web_names.hpp"
 #include "interface/serve_options.hpp"
 #include "net/machine_addresses.hpp"
+#include "operations/container.hpp"
 #include "views/http_server.hpp"
 
 namespace kadenza::operations {
 namespace {
 
-std::string host_of_all_addresses(const interface::ServeOptions& options, bool v6) {
+std::optional<std::string> configured_host(const interface::ServeOptions& options) {
   for (const std::string& text : options.https_names) {
     if (auto name = distributed::identity::web_name(text)) return std::move(*name);
   }
   // The certificate of --https is good for the machine's addresses, and for no other host that is not named.
   if (!options.https && options.network && options.network->advertise)
     return options.network->advertise->host;
+  return std::nullopt;
+}
+
+std::string host_of_all_addresses(const interface::ServeOptions& options, bool v6) {
+  if (auto host = configured_host(options)) return std::move(*host);
+  if (has_only_container_addresses()) return "127.0.0.1";
   const auto addresses = net::machine_addresses(v6);
   const auto first = std::ranges::find(addresses, v6, &boost::asio::ip::address::is_v6);
   if (first != addresses.end()) return first->to_string();
@@ -48,6 +56,16 @@ std::vector<std::string> public_urls(const interface::ServeOptions& options,
     for (const std::string& url : local_only) std::erase(urls, url);
   }
   return urls;
+}
+
+core::Result<void> check_public_address(const interface::ServeOptions& options) {
+  if (options.public_url || configured_host(options) || !has_only_container_addresses()) return {};
+  return core::fail(
+      core::Errc::kConflict,
+      core::message("container_needs_public_url",
+                    "This node knows only its container's address, so its links would not open. "
+                    "Set KADENZA_PUBLIC_URL to the address that listeners use, such as "
+                    "https://192.168.1.7:4747, and recreate the container."));
 }
 
 }  // namespace kadenza::operations

@@ -22,6 +22,7 @@
 #include "distributed/rpc/udp_socket.hpp"
 #include "enrolment.pb.h"
 #include "net/machine_addresses.hpp"
+#include "operations/container.hpp"
 #include "operations/joining/detach.hpp"
 #include "operations/joining/pending.hpp"
 #include "operations/joining/reverse_join.hpp"
@@ -225,7 +226,7 @@ std::vector<std::string> own_addresses(const interface::NetworkOptions& options,
     const bool v6 = options.advertise->host.find(':') != std::string::npos;
     addresses.push_back(fmt::format("{}{}{}:{}", v6 ? "[" : "", options.advertise->host, v6 ? "]" : "",
                                     options.advertise->port));
-    if (options.listen.is_loopback()) return addresses;
+    if (options.listen.is_loopback() || has_only_container_addresses()) return addresses;
   }
   // Also beside an advertised address: a router without hairpin NAT does not forward it within the home.
   const auto add = [&](std::string address) {
@@ -245,6 +246,15 @@ std::vector<std::string> own_addresses(const interface::NetworkOptions& options,
     }
   }
   return addresses;
+}
+
+std::optional<core::Message> container_address_warning(const interface::NetworkOptions& options) {
+  if (options.advertise || !has_only_container_addresses()) return std::nullopt;
+  return core::message(
+      "container_needs_advertise",
+      "This node knows only its container's address, which other machines cannot reach. Set "
+      "KADENZA_ADVERTISE to its host's address, such as attic.example:4748, publish port 4748 "
+      "for TCP and UDP, and recreate the container.");
 }
 
 Result<std::string> recover(const interface::RecoverRequest& request) {

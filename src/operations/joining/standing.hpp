@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,9 @@ core::Result<void> check_confirmed(const interface::ClusterChoice& choice,
 /// Where others may find this node: what --advertise says, then the address it listens on, or, when these are
 /// all, those of the machine. `port`: the one that is bound. Never empty.
 std::vector<std::string> own_addresses(const interface::NetworkOptions& options, std::uint16_t port);
+
+/// Says which setting is missing if those are only the addresses of a container.
+std::optional<core::Message> container_address_warning(const interface::NetworkOptions& options);
 
 /// `kadenza cluster recover`: works on the files of a node that does not run. Returns its id.
 core::Result<std::string> recover(const interface::RecoverRequest& request);

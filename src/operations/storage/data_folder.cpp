@@ -8,6 +8,8 @@
 
 #include "core/file_system.hpp"
 #include "interface/stopped_node.hpp"
+#include "operations/container.hpp"
+#include "operations/storage/folder_access.hpp"
 
 namespace kadenza::operations {
 
@@ -40,7 +42,10 @@ core::Result<void> check_owner(const std::filesystem::path& folder) {
 }
 
 core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
+  // In a container, the advice on access is the one that can be followed.
+  if (is_in_container()) KADENZA_TRY_VOID(check_folder_access(folder));
   KADENZA_TRY_VOID(check_owner(folder));
+  KADENZA_TRY_VOID(check_folder_access(folder));
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   if (error) {
@@ -51,13 +56,18 @@ core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
   if (std::filesystem::is_empty(folder, error) && !error) {
     std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
   }
-  return {};
+  KADENZA_TRY_VOID(check_shared_mappings(folder));
+  return protect_secret_files(folder);
 }
 
 core::Result<void> check_has_node(const std::filesystem::path& folder) {
   std::error_code unknown;
   for (const char* name : {"membership", "cluster-document", "accounts"}) {
     if (std::filesystem::exists(folder / name, unknown)) return {};
+  }
+  if (unknown == std::errc::permission_denied) {
+    KADENZA_TRY_VOID(check_owner(folder));
+    KADENZA_TRY_VOID(check_folder_access(folder));
   }
   return core::fail(
       core::Errc::kNotFound,
@@ -92,6 +102,7 @@ core::Result<void> link_audio_folder(const std::filesystem::path& folder,
   const fs::path target = fs::absolute(audio, error);
   if (fs::read_symlink(link, error) == target) {
     if (fs::exists(audio / "objects", error)) return {};
+    if (error == std::errc::permission_denied) KADENZA_TRY_VOID(check_folder_access(audio));
     return core::fail(core::Errc::kNotFound,
                       core::message("audio_folder_missing",
                                     "The audio folder {} is empty or missing. Check that its disk is "
@@ -111,6 +122,7 @@ core::Result<void> link_audio_folder(const std::filesystem::path& folder,
   if (!error) fs::create_directories(audio / "objects", error);
   if (!error) fs::create_directory_symlink(target, link, error);
   if (!error) return {};
+  if (error == std::errc::permission_denied) KADENZA_TRY_VOID(check_folder_access(audio));
   return core::fail(core::Errc::kInternal,
                     core::message("audio_folder_unusable", "Cannot use {} for audio: {}.", audio.string(),
                                   error.message()));

@@ -10,7 +10,8 @@
 namespace kadenza::operations {
 
 /// Makes the folder of a node's music and state, if it is not there. A new or empty one is its owner's alone;
-/// one with something in it may be others' as well, and stays as open as it was. Blocking.
+/// one with something in it may be others' as well, and stays as open as it was. Runs the checks of
+/// folder_access.hpp. Blocking.
 core::Result<void> prepare_data_folder(const std::filesystem::path& folder);
 
 /// kForbidden if the folder is another user's node, which could not read the files that this process writes.

@@ -7,17 +7,17 @@
 #include "core/source.hpp"
 
 namespace kadenza::views {
-namespace {
+
+ConnectionGate::ConnectionGate(const HttpLimits& limits, std::span<const core::AddressRange> trusted_proxies)
+    : limits_(limits),
+      trusted_proxies_(trusted_proxies),
+      anonymous_(limits.anonymous_burst, limits.anonymous_interval) {}
 
 /// source_of() unmaps IPv4, but also clears the last bit of ::1.
-bool is_public_peer(const ConnectionGate::Address& peer) {
-  return !peer.is_loopback() && !core::is_private_address(core::source_of(peer));
+bool ConnectionGate::is_public_peer(const Address& peer) const {
+  return !peer.is_loopback() && !core::is_private_address(core::source_of(peer)) &&
+         !core::is_within(peer, trusted_proxies_);
 }
-
-}  // namespace
-
-ConnectionGate::ConnectionGate(const HttpLimits& limits)
-    : limits_(limits), anonymous_(limits.anonymous_burst, limits.anonymous_interval) {}
 
 std::size_t ConnectionGate::source_max(const Address& peer) const {
   return is_public_peer(peer) ? std::min(limits_.connections_per_public_address, public_max() / 4)

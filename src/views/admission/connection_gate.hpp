@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <span>
 
 #include <boost/asio/ip/address.hpp>
 
@@ -20,8 +21,8 @@ class ConnectionGate {
  public:
   using Address = boost::asio::ip::address;
 
-  /// `limits` must outlive it.
-  explicit ConnectionGate(const HttpLimits& limits);
+  /// Both must outlive it. A trusted proxy counts as a private address.
+  explicit ConnectionGate(const HttpLimits& limits, std::span<const core::AddressRange> trusted_proxies = {});
 
   /// Returns false if the connection would exceed a limit. Otherwise, call leave() when it has ended.
   bool enter(const Address& peer, core::Instant now);
@@ -34,9 +35,11 @@ class ConnectionGate {
 
  private:
   std::size_t public_max() const { return limits_.connections - limits_.connections / 4; }
+  bool is_public_peer(const Address& peer) const;
   std::size_t source_max(const Address& peer) const;
 
   const HttpLimits& limits_;
+  std::span<const core::AddressRange> trusted_proxies_;
   core::KeyedRateLimiter anonymous_;
   std::mutex mutex_;  // guards all below
   std::map<Address, std::size_t> by_source_;

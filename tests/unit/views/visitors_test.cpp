@@ -44,6 +44,14 @@ TEST_F(Gate, APublicAddressOrIpv6NetworkGetsFewConnections) {
   EXPECT_EQ(fill("2001:db8::2"), 1U);
 }
 
+TEST_F(Gate, ATrustedProxyHasTheLimitsOfAPrivateAddress) {
+  const std::vector proxies{core::parse_address_range("203.0.113.1").value_or(core::AddressRange{})};
+  ConnectionGate trusting(limits, proxies);
+  std::size_t entered = 0;
+  while (trusting.enter(make_address("203.0.113.1"), now)) ++entered;
+  EXPECT_EQ(entered, limits.connections_per_address);
+}
+
 TEST_F(Gate, ManyPublicAddressesLeaveConnectionsToTheLocalNetwork) {
   limits.connections = 256;
   EXPECT_EQ(fill("203.0.113.0"), 48U);

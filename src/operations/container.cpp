@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/container.hpp"
+
+#include <cstdlib>
+#include <string_view>
+
+#include <ifaddrs.h>
+#include <linux/ethtool.h>
+#include <linux/sockios.h>
+#include <net/if.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "core/unique_fd.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+/// One end of a bridge's veth pair, or the device of rootless engines' slirp4netns.
+bool is_engine_interface(std::string_view name) {
+  if (name == "tap0") return true;
+  ethtool_drvinfo driver{};
+  driver.cmd = ETHTOOL_GDRVINFO;
+  ifreq request{};
+  name.copy(request.ifr_name, IFNAMSIZ - 1);
+  request.ifr_data = reinterpret_cast<char*>(&driver);
+  const core::UniqueFd handle(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  return ::ioctl(handle.get(), SIOCETHTOOL, &request) == 0 && std::string_view(driver.driver) == "veth";
+}
+
+}  // namespace
+
+bool is_in_container() {
+  const char* value = std::getenv("KADENZA_CONTAINER");
+  return value != nullptr && std::string_view(value) == "true";
+}
+
+bool has_only_container_addresses() {
+  ifaddrs* interfaces = nullptr;
+  if (!is_in_container() || ::getifaddrs(&interfaces) != 0) return false;
+  bool only = true;
+  for (const ifaddrs* one = interfaces; one != nullptr && only; one = one->ifa_next) {
+    const bool has_ip = one->ifa_addr != nullptr &&
+                        (one->ifa_addr->sa_family == AF_INET || one->ifa_addr->sa_family == AF_INET6);
+    only = !has_ip || (one->ifa_flags & IFF_LOOPBACK) != 0 || is_engine_interface(one->ifa_name);
+  }
+  ::freeifaddrs(interfaces);
+  return only;
+}
+
+}  // namespace kadenza::operations
