@@ -64,9 +64,10 @@ void announce(Node& node, const interface::ServeOptions& options) {
   }
   if (public_urls != urls) say(trf("It listens at {}", fmt::format("{}", fmt::join(urls, ", "))));
   if (const auto endpoint = node.network_endpoint()) {
-    const auto warning = operations::container_address_warning(*options.network);
-    say(warning ? interface::translated(*warning)
-                : trf("Other nodes reach it at {} (UDP and TCP)", *endpoint));
+    const auto& network = *options.network;
+    const auto warning = operations::container_address_warning(network);
+    const auto address = network.advertise ? operations::own_addresses(network, 0).front() : *endpoint;
+    say(warning ? interface::translated(*warning) : trf("Other nodes reach it at {} (UDP and TCP)", address));
   }
   if (node.began_cluster()) {
     say(interface::is_service_folder(data) ? interface::tr("It has created a new cluster; each further node "

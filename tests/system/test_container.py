@@ -39,6 +39,9 @@ def test_a_node_that_knows_only_its_containers_address_names_the_settings(hosts)
 
     node = in_image(host, "--public-url", "https://192.168.1.7:4747", "--advertise", "192.168.1.7:4748")
     assert operate(node, "account", "invite").stdout.startswith("https://192.168.1.7:4747/#invite=")
+    names = json.loads(operate(node, "cluster", "ca", "--json").stdout)["certificate"]["names"]
+    assert "192.168.1.7" in names and host.addresses[0] not in names
+    assert "Other nodes reach it at 192.168.1.7:4748" in node.log()
     token = operate(node, "cluster", "invite", "--json").stdout
     assert json.loads(token)["addresses"] == ["192.168.1.7:4748"] and "container" not in token
 

@@ -23,6 +23,7 @@
 #include "distributed/identity/web_names.hpp"
 #include "distributed/rpc/udp_socket.hpp"
 #include "net/machine_addresses.hpp"
+#include "operations/container.hpp"
 
 namespace kadenza::operations {
 namespace {
@@ -93,10 +94,11 @@ Result<Names> names_of(const interface::ServeOptions& options) {
 }
 
 /// A certificate that lacks one of these is renewed early: the public URL's host, and the private addresses
-/// that a listener on all addresses answers at now.
+/// that a listener on all addresses answers at now, unless they are a container's.
 std::vector<std::string> changing_names(const interface::ServeOptions& options) {
   std::vector<std::string> addresses;
   if (const auto name = identity::web_name(public_host(options).value_or(""))) addresses.push_back(*name);
+  if (has_only_container_addresses()) return addresses;
   for (const auto& listen : options.http) {
     if (!core::is_unspecified(listen.host)) continue;
     for (const auto& one : net::machine_addresses(listen.host.contains(':'))) {
