@@ -12,6 +12,7 @@ import urllib3
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+import containers
 import nspawn
 from disks import Disk
 from fixtures import formats, mp3  # noqa: E402
@@ -73,8 +74,11 @@ def pytest_xdist_setupnodes(specs):
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_node_collection_finished(node, ids):
-    if node.gateway.id == "gw0" and any("test_home.py" in test for test in ids):
+    files = {Path(test.partition("::")[0]).name for test in ids} if node.gateway.id == "gw0" else set()
+    if files & {"test_home.py", "test_image.py"}:
         nspawn.prepare()
+    if "test_image.py" in files:
+        containers.prepare()
 
 
 @pytest.hookimpl(hookwrapper=True)
