@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""A stand-in for a container engine: it runs the service of the shipped compose file from the image, under bubblewrap."""
+"""A stand-in for a container engine: it runs the shipped compose file's service from the image, under bubblewrap."""
 import contextlib
 import json
 import os
@@ -80,7 +80,7 @@ class Engine:
 
     def as_user(self):
         uid, gid = self.service.get("user", self.image.config["User"]).split(":")
-        variables = [*self.image.config["Env"], *(f"{key}={value}" for key, value in self.service["environment"].items())]
+        variables = self.image.config["Env"] + [f"{key}={value}" for key, value in self.service["environment"].items()]
         return ["/usr/bin/env", "-i", *variables, "setpriv", f"--reuid={uid}", f"--regid={gid}", "--clear-groups",
                 "--inh-caps=-all", "--bounding-set=-all", "--no-new-privs"]
 
@@ -103,7 +103,8 @@ class Engine:
 
     def launch(self, service):
         self.down()
-        assert set(service) <= KNOWN_KEYS and service["read_only"] and service["init"] and service["cap_drop"] == ["ALL"]
+        assert set(service) <= KNOWN_KEYS
+        assert service["read_only"] and service["init"] and service["cap_drop"] == ["ALL"]
         self.service, self.container = service, self.bridge.host()
         self.publish(self.container, service["ports"])
         reader, writer = os.pipe()
@@ -135,9 +136,9 @@ class Engine:
 
     def run(self, *command):
         """docker compose exec"""
-        return subprocess.run(["nsenter", f"--target={self.init}", "--mount", "--pid", "--net", "--uts", "--ipc", "--root",
-                               "--wd", *self.as_user(), *command], stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=300)
+        enter = ["nsenter", f"--target={self.init}", "--mount", "--pid", "--net", "--uts", "--ipc", "--root", "--wd"]
+        return subprocess.run([*enter, *self.as_user(), *command], stdin=subprocess.DEVNULL, capture_output=True,
+                              text=True, timeout=300)
 
     def kadenza(self, *arguments):
         result = self.run("kadenza", *arguments)

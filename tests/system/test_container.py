@@ -81,7 +81,8 @@ def test_only_a_trusted_proxy_may_use_plain_http_and_name_its_clients(hosts):
     for sign in ("X-Forwarded-Proto: https", "X-Forwarded-For: 203.0.113.9", "Sec-Fetch-Mode: navigate"):
         status, text = plain(other, address, "/", BROWSER, sign)
         assert status == 426 and "trusted-proxies" in text and other.addresses[0] in text
-    for harmless in (["X-Forwarded-Proto: http", "Via: 1.1 proxy"], ["Sec-Fetch-Mode: navigate", "Host: localhost:4747"]):
+    for harmless in (["X-Forwarded-Proto: http", "Via: 1.1 proxy"],
+                     ["Sec-Fetch-Mode: navigate", "Host: localhost:4747"]):
         assert plain(other, address, "/", BROWSER, *harmless)[0] == 308
     node.stop()
 

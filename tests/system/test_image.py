@@ -42,7 +42,8 @@ def stack(internet):
 @pytest.fixture
 def new_engine(internet, image, stack):
     def make(home, **names):
-        return stack.enter_context(contextlib.closing(Engine(internet, home, image, {"localhost": "127.0.0.1"} | names)))
+        engine = Engine(internet, home, image, {"localhost": "127.0.0.1"} | names)
+        return stack.enter_context(contextlib.closing(engine))
 
     return make
 
@@ -57,9 +58,10 @@ class Caddy:
         self.root = home / "caddy/pki/authorities/local/root.crt"
         self.container.set_names({"kadenza": engine.container.addresses[0]})
         engine.publish(self.container, ["443:443"])
-        command = [*self.container.prefix(), f"{unpacked('caddy')}/usr/bin/caddy", "run", "--config", home / "Caddyfile"]
+        command = [*self.container.prefix(), f"{unpacked('caddy')}/usr/bin/caddy", "run"]
         environment = {"HOME": str(home), "XDG_DATA_HOME": str(home), "PATH": os.environ["PATH"]}
-        stack.callback(stack.enter_context(subprocess.Popen(command, env=environment, stderr=subprocess.DEVNULL)).terminate)
+        process = subprocess.Popen(command, cwd=home, env=environment, stderr=subprocess.DEVNULL)
+        stack.callback(stack.enter_context(process).terminate)
 
     def follow(self):
         """The engine's DNS gives the address of the service's present container."""
@@ -74,8 +76,8 @@ class Listener:
 
     def curl(self, url, *options):
         login = ["--oauth2-bearer", self.token] if self.token else []
-        return subprocess.run([*self.host.prefix(), "curl", "--silent", "--noproxy", "*", "--max-time", "60", "--cacert",
-                               self.authority, *login, *options, url], capture_output=True).stdout
+        return subprocess.run([*self.host.prefix(), "curl", "--silent", "--noproxy", "*", "--max-time", "60",
+                               "--cacert", self.authority, *login, *options, url], capture_output=True).stdout
 
     def accept(self, link, user):
         self.base, _, code = link.strip().partition("/#invite=")
@@ -95,7 +97,8 @@ class Listener:
 
     def login_status(self, user, password, *options):
         form = json.dumps({"user": user, "password": password})
-        return int(self.curl(f"{self.base}/api/v1/session", "--json", form, "-o", os.devnull, "-w", "%{http_code}", *options))
+        options += ("--json", form, "-o", os.devnull, "-w", "%{http_code}")
+        return int(self.curl(f"{self.base}/api/v1/session", *options))
 
 
 def music_folder(engine, user, files):
@@ -109,7 +112,7 @@ def music_folder(engine, user, files):
 
 
 def wait_backed_up(engine):
-    wait_until(lambda: engine.run("kadenza", "folder", "status", "--check").returncode == 0, "the folder is backed up", 240)
+    wait_until(lambda: engine.run("kadenza", "folder", "status", "--check").returncode == 0, "it is backed up", 240)
 
 
 def test_two_friends_run_the_compose_file(internet, new_engine, stack):
@@ -122,10 +125,11 @@ def test_two_friends_run_the_compose_file(internet, new_engine, stack):
     ana = new_engine(anas_home, **public)
     anas_music = music_folder(ana, "1000:1000", anas_songs)
     anas_edits = {"/path/to/music": anas_music, "      - 4747:4747\n": "", "192.168.1.7:4748": f"{NAME}:4748"}
-    anas_settings = {"KADENZA_PUBLIC_URL": f"https://{NAME}", "KADENZA_TRUSTED_PROXIES": TRUSTED, "KADENZA_NOTIFY": inbox.url}
+    anas_settings = {"KADENZA_PUBLIC_URL": f"https://{NAME}", "KADENZA_TRUSTED_PROXIES": TRUSTED,
+                     "KADENZA_NOTIFY": inbox.url}
     anas_service = shipped_service(anas_edits, **anas_settings)
     ana.up(anas_service)
-    password = re.search(r"with the password (\S+)", wait_until(lambda: "password" in ana.log() and ana.log(), "it logs"))[1]
+    password = wait_until(lambda: re.search(r"with the password (\S+)", ana.log()), "the log shows it")[1]
     assert ana.run("touch", "/music/x").returncode and ana.run("touch", "/x").returncode
     caddy = Caddy(ana, stack)
     for port in (443, 4748):
