@@ -1998,7 +1998,7 @@ components:
             - { const: uri_too_long, description: "414: the address has more than 8 KiB." }
             - { const: range_not_satisfiable, description: "416: the range lies outside of the song; Content-Range has its size." }
             - { const: expectation_failed, description: "417: an expectation other than 100-continue." }
-            - { const: https_needed, description: "426: this address speaks https with other machines; `detail` names it. Browsers are led there (308)." }
+            - { const: https_needed, description: "426: plain HTTP is only for loopback and trusted proxies; `detail` names the https address or the setting. Browsers that use no proxy are redirected (308)." }
             - { const: header_too_large, description: "431: the request's head has more than 16 KiB." }
             - { const: method_unknown, description: "501: no method that Kadenza knows." }
             - { const: encoding_unknown, description: "501: a Transfer-Encoding other than chunked." }
