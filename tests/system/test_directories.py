@@ -13,7 +13,7 @@ from fixtures import collection, mp3
 from kadenza import assert_problem, wait_until
 from subsonic import new_app
 from test_browse import pages
-from test_folder_backup import add, wait_backed_up, write_collection
+from test_folder_backup import add, said, wait_backed_up, write_collection
 from test_folders import folder, wait_song, write_album
 
 
@@ -125,7 +125,8 @@ def test_paths_are_shown_only_with_consent_and_follow_changes(new_node, tmp_path
     assert app.getIndexes(musicFolderId=number, ifModifiedSince=seen)["indexes"]["index"]
 
     renamed = dict(walk(app, number))["Renamed"]["id"]
-    (music / "Renamed").rename(tmp_path / "as if the disk were unplugged")
+    assert "Every user can browse" in said(ana, "folder", "status")
+    music.rename(tmp_path / "as if the disk were unplugged")
     assert not folder(ana, "add", music, "--no-browsable")["browsable"]
     wait_until(lambda: music_folders(app) == {"Music": 1}, "the folder is withdrawn")
     assert app.error("getMusicDirectory", id=renamed) == app.error("getIndexes", musicFolderId=number) == 70
@@ -193,6 +194,7 @@ def test_a_directory_stands_for_its_album_but_shares_only_its_songs(shelves):
 
     root = walked["loose.flac"]["parent"]
     assert app.error("star", id=root) == 70 and app.error("getArtistInfo", id=root) is None
+    assert app.error("getAlbumInfo2", id=record["id"]) is None
     (share,) = app.createShare(id=artist["id"])["shares"]["share"]
     assert [song["id"] for song in share["entry"]] == [walked[path]["id"] for path in walked if path.endswith(".mp3")]
     index = app.getArtists(musicFolderId=numbers["Ana"])["artists"]["index"]

@@ -118,6 +118,11 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
                        text_of(*folder, "id"))
                 << '\n';
   if (folder && !line.client.json) print_backup_scope(console, *folder);
+  if (folder && !line.client.json && options.no_browsable)
+    console.out
+        << tr("Users no longer see its directories. A node that is offline shows them until it has been "
+              "online together with one that knows.")
+        << '\n';
   if (folder && !options.no_wait) folder = await_folder_scan(line, console, *folder);
   return show_folder_answer(line, console, folder, [&](const boost::json::value& added) {
     if (!options.no_wait) print_scan_result(console, added);

@@ -190,6 +190,7 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
                         : trf("The restore test last passed on {}.", passed))
                 << '\n';
   }
+  if (core::json_flag(folder, "browsable")) console.out << "  " << tr("Every user can browse it.") << '\n';
   if (folder.as_object().contains("companions") && !core::json_flag(folder, "companions"))
     console.out << "  "
                 << tr("Only songs are backed up. Run “kadenza folder add” on it again to include covers, "

@@ -40,7 +40,11 @@ std::uint32_t folder_number(const std::string& id) {
 }
 
 std::string folder_name(const file_lists::ListedFolder& listed, std::string label) {
-  if (label.empty()) label = fmt::format("{} ({})", core::owner_name(listed.owner), listed.node);
+  std::ranges::replace_if(
+      label, [](unsigned char byte) { return byte < ' '; }, ' ');
+  label = std::string(core::trimmed(label));
+  if (const auto owner = core::owner_name(listed.owner); label.empty())
+    label = owner == listed.node ? listed.node : fmt::format("{} ({})", owner, listed.node);
   core::truncate_utf8(label, file_lists::kLabelBytesMax);
   return rules::ingest::decode_legacy(label, std::string(rules::ingest::kUtf8Encoding));
 }

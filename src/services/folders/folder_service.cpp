@@ -416,9 +416,11 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
   if (!request.configured) KADENZA_CO_TRY_VOID(co_await restores_->await_inheritance());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (request.path.starts_with('/')) request.path = normal_path(request.path);
-  auto check = [this, &request, registry = registry_]() -> Result<void> {
+  // Consent can be withdrawn while the disk is gone.
+  const bool only_hides = request.browsable == false && folders_.contains(request.path);
+  auto check = [this, &request, only_hides, registry = registry_]() -> Result<void> {
     KADENZA_TRY_VOID(check_path(request, registry));
-    return request.configured ? Result<void>() : check_readable(request);
+    return request.configured || only_hides ? Result<void>() : check_readable(request);
   };
   KADENZA_CO_TRY_VOID(co_await core::run_on(context_.disk, std::move(check)));
   const bool is_new_path =

@@ -42,7 +42,10 @@ constexpr auto kDirectoryUses = [] {
        {"/rest/getAlbum", kItem},
        {"/rest/getArtist", kItem},
        {"/rest/getArtistInfo", kItemOrFirstSong},
+       {"/rest/getArtistInfo2", kItemOrFirstSong},
        {"/rest/getSimilarSongs", kItemOrFirstSong},
+       {"/rest/getSimilarSongs2", kItemOrFirstSong},
+       {"/rest/getAlbumInfo2", kCover},
        {"/rest/getAlbumInfo", kCover},
        {"/rest/getCoverArt", kCover},
        {"/rest/createShare", kSongs}});
@@ -146,7 +149,8 @@ Outcome resolve_folders(Call& call, const Endpoint& endpoint) {
 core::Task<std::vector<core::BrowsableFolder>> music_folders(Call& call, core::Deadline deadline) {
   const auto browsable = co_await browsable_folders(call.environment, deadline);
   auto folders = browsable.value_or(std::vector<core::BrowsableFolder>());
-  folders.insert(folders.begin(), core::BrowsableFolder{kMusicFolderId, "Music"});
+  const bool is_taken = std::ranges::count(folders, "Music", &core::BrowsableFolder::name) > 0;
+  folders.insert(folders.begin(), core::BrowsableFolder{kMusicFolderId, is_taken ? "All music" : "Music"});
   co_return folders;
 }
 

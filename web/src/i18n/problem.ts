@@ -5,7 +5,7 @@ import { t } from './index.svelte';
 
 const waitS = 10;
 /** The server's translated message says more than the code. */
-const specific = ['sharing_disabled', 'song_node_offline', 'node_catching_up', 'node_not_caught_up'];
+const specific = ['sharing_disabled', 'song_node_offline', 'node_catching_up', 'node_not_caught_up', 'directory_not_found', 'directories_loading'];
 
 /**
  * What went wrong, in the person's language: the words for the problem's code. The node's own words (`detail`) are in

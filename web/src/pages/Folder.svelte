@@ -57,7 +57,7 @@
 {#if directory}
   <Hero song={directory.cover_song ?? null} version={directory.cover_hash} seed={directory.album_id ?? directory.id}>
     <PageTitle title={directory.name} inline />
-    <p class="muted">{joined(songCount(directory.song_count), span(directory.duration_ms))}</p>
+    {#if directory.song_count > 0}<p class="muted">{joined(songCount(directory.song_count), span(directory.duration_ms))}</p>{/if}
     <div class="actions">
       <PlayButtons disabled={directory.song_count === 0} onplay={(shuffled) => playDirectory(directory, shuffled)} />
       {#if directory.album_id}<Favorite kind="albums" id={directory.album_id} />{/if}
