@@ -81,6 +81,10 @@ def test_ultrasonic(app, browser, songs):
     assert control(app, "clear") == control(app, "stop") == (-1, False)
     control(app, "set", id=songs)
     assert control(app, "skip", index=-1, offset=0) == control(app, "start") == (0, True)
+    for offset in (-5, -0.5):  # a rewind near the start
+        control(app, "skip", index=1, offset=30)
+        assert control(app, "skip", index=1, offset=offset) == (1, True)
+        assert browser.poll()["session"]["timeline"]["position_ms"] == 0
     control(app, "skip", index=2, offset=0)
     assert control(app, "stop") == (2, False) and browser.poll()["session"]["timeline"]["paused"]
     assert control(app, "skip", index=3, offset=0) == (0, False)
@@ -139,7 +143,7 @@ def test_bad_input_and_limits(app, songs):
     assert "player" in app.call("jukeboxControl", action="start")["error"]["message"]
     for action, parameters in [
         ("", {}), ("dance", {}), ("add", {}), ("skip", {}), ("skip", {"index": 0, "offset": "x"}),
-        ("remove", {"index": -1}), ("remove", {"index": 1000}),
+        ("skip", {"index": 0, "offset": "-x"}), ("remove", {"index": -1}), ("remove", {"index": 1000}),
         *(("setGain", {"gain": gain}) for gain in ("", "nan", "-0.1", "1.1", "0,5")),
     ]:
         assert app.error("jukeboxControl", action=action, **parameters) == 10, (action, parameters)

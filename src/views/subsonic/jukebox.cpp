@@ -27,14 +27,27 @@ using SessionAction = core::SessionCommand::Action;
 
 constexpr unsigned kFullVolume = 100;
 
+std::optional<double> parse_number(std::string_view text) {
+  double number = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
+  if (error != std::errc() || end != text.end() || !std::isfinite(number)) return std::nullopt;
+  return number;
+}
+
 /// Not parsed as a decimal fraction: apps that add up floats send gains such as 7.4505806E-9.
 core::Result<unsigned> requested_volume(const Call& call) {
   KADENZA_TRY(const auto text, call.required("gain"));
-  double gain = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), gain);
-  if (error != std::errc() || end != text.end() || std::isnan(gain) || gain < 0 || gain > 1)
+  const auto gain = parse_number(text);
+  if (!gain || *gain < 0 || *gain > 1)
     return core::fail(core::Errc::kInvalidArgument, "gain must be a number from 0 to 1.");
-  return static_cast<unsigned>(std::lround(gain * kFullVolume));
+  return static_cast<unsigned>(std::lround(*gain * kFullVolume));
+}
+
+/// Ultrasonic rewinds by subtracting from the position, also near the start of a song.
+core::Result<std::chrono::milliseconds> requested_offset(const Call& call) {
+  const auto text = call.text("offset").value_or("");
+  if (const auto seconds = parse_number(text); seconds && *seconds <= 0) return std::chrono::milliseconds(0);
+  return call.time_offset("offset");
 }
 
 core::Result<std::size_t> requested_index(const Call& call) {
@@ -71,7 +84,7 @@ core::Result<core::SessionCommand> jukebox_command(const Call& call, std::string
     if (call.text("index") != "-1") {  // from an app that has no current song yet
       KADENZA_TRY(command.index, requested_index(call));
     }
-    KADENZA_TRY(command.position, call.time_offset("offset"));
+    KADENZA_TRY(command.position, requested_offset(call));
   } else if (action == "setGain") {
     command.action = SessionAction::kVolume;
     KADENZA_TRY(command.volume, requested_volume(call));
