@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "rules/importing/listenbrainz.hpp"
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <utility>
@@ -36,12 +37,22 @@ core::Result<bool> ListenBrainzReader::read(const boost::json::value& record) {
   if (object == nullptr) return false;
   core::JsonInput input;
   if (loved_.size() + by_id_.size() > 3 * kEntriesMax) return too_much_history();
-  const bool is_loved = input.number(*object, "score", 1) == 1U;
-  if (is_loved)
-    loved_.push_back({uuid_in(*object, "recording_mbid"), uuid_in(*object, "recording_msid"),
-                      unix_time_in(*object, "created")});
   const auto& metadata = core::json_object(core::json_member(*object, "track_metadata"));
   const auto& info = core::json_object(core::json_member(metadata, "additional_info"));
+  const auto& mapping = core::json_object(core::json_member(metadata, "mbid_mapping"));
+  // Where the ids are depends on the export's age, and on whether it came from the API.
+  const std::array holders{object, &metadata, &info, &mapping};
+  const auto first_id = [&](std::string_view name) {
+    std::string id;
+    for (const auto* holder : holders) {
+      if (id.empty()) id = uuid_in(*holder, name);
+    }
+    return id;
+  };
+  const bool is_loved = input.number(*object, "score", 1) == 1U;
+  if (is_loved)
+    loved_.push_back(
+        {first_id("recording_mbid"), first_id("recording_msid"), unix_time_in(*object, "created")});
   const auto time = unix_time_in(*object, "listened_at");
   Entry song;
   song.title = input.text(metadata, "track_name").value_or("");
@@ -53,8 +64,7 @@ core::Result<bool> ListenBrainzReader::read(const boost::json::value& record) {
   // Not the id in mbid_mapping, which is ListenBrainz's guess from the names.
   song.musicbrainz_recording = uuid_in(info, "recording_mbid");
   KADENZA_TRY(const auto index, entries_.add(std::move(song)));
-  for (const auto* holder :
-       {object, &info, &core::json_object(core::json_member(metadata, "mbid_mapping"))}) {
+  for (const auto* holder : holders) {
     for (const std::string_view name : {"recording_mbid", "recording_msid"}) {
       if (auto id = uuid_in(*holder, name); !id.empty()) by_id_.try_emplace(std::move(id), index);
     }

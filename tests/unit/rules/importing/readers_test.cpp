@@ -220,6 +220,21 @@ TEST(ImportReaders, TakeThePlaysOfLastFmAndListenBrainz) {
   EXPECT_TRUE(read_history("{\"score\":1,\"recording_msid\":\"m\"}\n" + listen, "").value()[0].starred);
 }
 
+TEST(ImportReaders, FindALovedSongOfListenBrainzByTheIdInItsMetadata) {
+  const std::string metadata =
+      R"("track_metadata":{"artist_name":"Heron","track_name":"Pier","recording_msid":"m","mbid_mapping":null}})";
+  for (const auto& file : Labels{R"({"score":1,"recording_msid":"m","recording_mbid":null})"
+                                 "\n"
+                                 R"({"listened_at":1612096440,)" +
+                                     metadata,
+                                 R"({"score":1,)" + metadata}) {
+    const auto history = read_history(file, "").value();
+    ASSERT_EQ(history.entries().size(), 1U) << file;
+    EXPECT_EQ(history.entries()[0].label(), "Heron - Pier");
+    EXPECT_TRUE(history.entries()[0].starred);
+  }
+}
+
 TEST(ImportReaders, SayWhyAFileGivesNothing) {
   for (const char* file : {"# mine\n{\"tracks\":[{\"track\":\"Pier\",\"uri\":\"spotify:track:1\"}]}",
                            "Title,Artist\n,Heron\n", "Title,Artist,Played at\nPier,Heron,01/02/2020 03:04\n"})
