@@ -16,6 +16,8 @@ using core::Result;
 using core::Task;
 
 constexpr std::string_view kDeletedField = "deleted";
+/// Follows the time, where older nodes ignore it. They would restore a field of its own with the playlist.
+constexpr std::string_view kByAdmin = "admin";
 constexpr int kCopiesExpiredAtOnce = 4;
 constexpr int kRestoresFollowedMax = 16;
 
@@ -44,12 +46,17 @@ PlaylistId DeletedPlaylists::restored_id(const PlaylistId& id) {
   return {core::sha256(deleted_copy(id)).bytes};
 }
 
-Task<Result<void>> DeletedPlaylists::keep(PlaylistId id, const Document& playlist,
-                                          v1::PlaylistSummary header) {
+bool DeletedPlaylists::is_deleted_by_admin(const Document& copy) {
+  const auto* deleted = copy.fields.find(kDeletedField);
+  return deleted != nullptr && *deleted == raw(time_from(*deleted)).append(kByAdmin);
+}
+
+Task<Result<void>> DeletedPlaylists::keep(PlaylistId id, const Document& playlist, v1::PlaylistSummary header,
+                                          bool by_admin) {
   Store::Change copy = [&](Document& document, const NextStamp& next) {
     copy_playlist(playlist, document);
     document.fields.put(kRemovalLogField, removal_log(id, playlist), next());
-    document.fields.put(kDeletedField, raw(now_), next());
+    document.fields.put(kDeletedField, raw(now_).append(by_admin ? kByAdmin : ""), next());
     return Result<void>();
   };
   const auto copied = co_await documents_.edit(deleted_copy(id), std::move(copy), deadline_, receipt_);

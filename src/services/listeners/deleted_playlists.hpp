@@ -26,9 +26,11 @@ class DeletedPlaylists {
       : documents_(documents), now_(now), receipt_(std::move(receipt)), deadline_(deadline) {}
 
   static core::PlaylistId restored_id(const core::PlaylistId& id);
+  /// Whether somebody other than the owner deleted it. False for a copy that an older node made.
+  static bool is_deleted_by_admin(const Document& copy);
 
   /// Saves a copy of the playlist. Must succeed before the playlist is removed.
-  Async<> keep(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary header);
+  Async<> keep(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary header, bool by_admin);
   /// Newest first.
   Async<std::vector<core::PlaylistInfo>> list(core::Principal owner);
   /// An empty document if there is no copy, or it has expired.

@@ -222,6 +222,16 @@ Result<v1::PlaylistSummary> removable_header(const Document& playlist, const cor
                                   "Only its owner or an administrator can remove a playlist."));
 }
 
+/// An administrator may undo an administrator's deletion, but not publish again what the owner has withdrawn.
+Result<v1::PlaylistSummary> restorable_header(const Document& copy, const core::Principal& who) {
+  KADENZA_TRY(auto header, readable_header(copy, who));
+  if (owns_playlist(copy, who) ||
+      (who.role == core::Role::kAdmin && DeletedPlaylists::is_deleted_by_admin(copy)))
+    return header;
+  return core::fail(core::Errc::kForbidden,
+                    core::message("playlist_restore_forbidden", "Only its owner can restore this playlist."));
+}
+
 }  // namespace
 
 Task<Result<std::vector<PlaylistInfo>>> StoredListeners::playlists(Principal who, Deadline deadline) {
@@ -427,7 +437,7 @@ Task<Result<void>> StoredListeners::remove_playlist(Principal who, PlaylistId id
   KADENZA_CO_TRY(const auto document, co_await readable_playlist(who, id, deadline));
   KADENZA_CO_TRY(const auto header, removable_header(*document, who));
   DeletedPlaylists deleted(documents_, clock_.wall_now(), who.receipt, deadline);
-  KADENZA_CO_TRY_VOID(co_await deleted.keep(id, *document, header));
+  KADENZA_CO_TRY_VOID(co_await deleted.keep(id, *document, header, !owns_playlist(*document, who)));
   // In this order, a failure leaves at most an entry that the next read or removal drops.
   Store::Change change = remove_document;
   KADENZA_CO_TRY_VOID(
@@ -484,7 +494,7 @@ Task<Result<core::Playlist>> StoredListeners::restore_playlist(Principal who, Pl
   KADENZA_CO_TRY(const auto copy, co_await deleted.find(id));
   // A repeated request finds it restored already.
   if (!playlist_header(copy)) co_return co_await playlist(who, new_id, deadline);
-  KADENZA_CO_TRY(const auto header, removable_header(copy, who));
+  KADENZA_CO_TRY(const auto header, restorable_header(copy, who));
   KADENZA_CO_TRY(const auto document, co_await deleted.restore(id, copy));
   PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
   KADENZA_CO_TRY_VOID(co_await index.add(new_id, *document, header));

@@ -216,6 +216,24 @@ TEST_F(ListenersTest, AFullMonthOfPlaysFitsItsDocument) {
   EXPECT_EQ(run(other.listeners.annotations(ana, kNever))->of(ItemRef::of(song)).plays, 16'001U);
 }
 
+TEST_F(ListenersTest, AnAdminRestoresOnlyWhatAnAdminDeleted) {
+  const core::Principal admin{"root", core::Role::kAdmin};
+  core::PlaylistEdit share;
+  share.visibility = core::Visibility::kShared;
+  auto id = create({}).info.id;
+  ASSERT_TRUE(run(one.listeners.edit_playlist(ana, id, share, kNever)));
+
+  ASSERT_TRUE(run(one.listeners.remove_playlist(admin, id, kNever)));
+  EXPECT_FALSE(run(other.listeners.restore_playlist({"ben"}, id, kNever)));
+  id = run(other.listeners.restore_playlist(admin, id, kNever)).value().info.id;
+
+  ASSERT_TRUE(run(one.listeners.remove_playlist(ana, id, kNever)));
+  const auto refused = run(other.listeners.restore_playlist(admin, id, kNever));
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Errc::kForbidden);
+  EXPECT_TRUE(run(other.listeners.restore_playlist(ana, id, kNever)));
+}
+
 TEST_F(ListenersTest, AFullPlaylistComesBackAfterBeingClearedAndDeletedFor30Days) {
   const auto songs = add_songs(core::kPlaylistSongsMax);
   const auto full = create(songs);
