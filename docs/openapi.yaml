@@ -970,6 +970,7 @@ paths:
   /api/v1/playlists/{id}/restore:
     post:
       summary: Restore a deleted playlist
+      description: For its owner. An admin may restore one that an admin deleted.
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/entries" }
@@ -2783,7 +2784,7 @@ components:
         |---|---|---|---|
         | load | songs, index, position_ms, paused, repeat, up_next, device | control | Replaces the queue and drops unknown songs. `device` becomes the caller's output. Unplayed Up next entries stay; with `device`, only in an open session. |
         | set | songs | control | Replaces the queue. The current song plays on if it is among them. |
-        | add | songs, place | participants | Drops played entries to make room, or answers 413. For add-only guests `next` means `up_next`. |
+        | add | songs, place | participants | Drops played entries to make room, or answers 413. In an open session, users take turns in `up_next`. For add-only guests `next` means `up_next`. |
         | remove | entries | control | Add-only guests may remove their own unplayed entries. |
         | move | entry, before | control | To the end without `before`. |
         | shuffle | | control | Shuffles what follows the current entry and Up next. |
@@ -2793,9 +2794,9 @@ components:
         | repeat | repeat | control | |
         | output | device | anybody, if open | Chooses the caller's output, or none. A guest joins with it; 413 if the session is full. |
         | volume | volume | participants | Of the caller's output. |
-        | leave | | guests | |
-        | open | add_only | host | Opens it to all users until 24 h after the last command. |
-        | remove_guest | user | host | Bars the user until the session is ended. |
+        | leave | | guests | Also removes the guest's entries that are yet to play. |
+        | open | add_only | host | Opens it to all users until no participant's device has polled with `playing` for 25 to 30 min, or until 24 h after the last command. |
+        | remove_guest | user | host | As `leave`, and bars the user until the session is ended. |
         | end | | host | Closes it to guests. The host plays on. |
         | attach | device | host | Asks the device to `load` its own queue, and waits for that. 409 after 8 s, or if that would replace the queue of an open session in use. |
         | release | device | host | Empties a session that is not open, unless another device is the output. |

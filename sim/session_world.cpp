@@ -168,6 +168,7 @@ Task<void> SessionWorld::keep_polling(std::size_t index) {
   core::PollRequest request;
   request.device.id = std::to_string(index);
   request.device.following = kOwner;
+  request.device.playing = true;
   while (polling_) {
     co_await cluster_.timers().sleep_until(device.frozen_until);
     const auto asked = cluster_.now();

@@ -25,7 +25,7 @@ class CommandRun {
       : command_(command), context_(context), document_(document), next_(next) {}
 
   Result<void> run() {
-    KADENZA_TRY_VOID(state_.check_access(context_.who, context_.host, context_.now));
+    KADENZA_TRY_VOID(state_.check_access(context_.who, context_.host, open_));
     KADENZA_TRY(const bool retried, is_retry());
     if (retried) return {};
     if (!account_.empty()) KADENZA_TRY_VOID(check_guest());
@@ -33,6 +33,9 @@ class CommandRun {
     if (!open_ && state_.opening.id() != 0) close();
     if (state_.release.hides_list() && command_.action != Action::kRelease) settle_release();
     KADENZA_TRY_VOID(apply());
+    // Without a record, every command would count as sound.
+    if (command_.action == Action::kOpen || (open_ && (context_.sounds || !state_.sounded)))
+      record_sound(document_, context_.now, next_);
 
     auto commands = state_.commands;
     if (commands.ids_size() >= kRememberedCommands) commands.mutable_ids()->erase(commands.ids().begin());
@@ -117,6 +120,7 @@ class CommandRun {
         break;
       case Action::kLeave:
         drop_participant(account_);
+        if (!account_.empty()) queue_.remove_added_by(context_.who.login());
         break;
       case Action::kOpen:
         open();
@@ -195,10 +199,11 @@ class CommandRun {
 
   Result<void> remove_guest() {
     if (!open_) return session_not_open();
-    if (context_.target == context_.host.key())
+    if (context_.target.key() == context_.host.key())
       return core::fail(Errc::kInvalidArgument, "The host cannot be removed. End the session instead.");
-    document_.fields.put("removed/" + context_.target, std::to_string(state_.opening.id()), next_());
-    drop_participant(context_.target);
+    document_.fields.put("removed/" + context_.target.key(), std::to_string(state_.opening.id()), next_());
+    drop_participant(context_.target.key());
+    queue_.remove_added_by(context_.target.login());
     return {};
   }
 
@@ -262,7 +267,7 @@ class CommandRun {
   Document& document_;
   const NextStamp& next_;
   const SessionState state_ = read_session(document_);
-  const bool open_ = state_.is_open(context_.host, context_.now);
+  const bool open_ = state_.is_open(context_.host, context_.now, context_.sounds);
   /// As in the names of fields: empty for the host.
   const std::string account_ = context_.who.key() == context_.host.key() ? "" : context_.who.key();
   QueueEditor queue_{state_, context_.now, document_, next_};

@@ -15,8 +15,9 @@ struct CommandContext {
   core::Principal host;
   core::WallTime now;
   std::vector<core::SessionEntry> entries = {};  ///< for the command's songs that the library has
-  std::string target = {};                       ///< the account of the command's user
+  core::Principal target = {};                   ///< the command's user
   std::set<std::string> online = {};             ///< accounts that follow the session
+  bool sounds = false;                           ///< a device of theirs plays it
 };
 
 /// Checks the caller's permission and applies the command, unless the document has it already. Errors as of

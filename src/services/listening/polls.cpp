@@ -22,6 +22,7 @@ using std::chrono::milliseconds;
 
 constexpr std::chrono::seconds kListedAfterPoll{15};
 constexpr std::chrono::seconds kFirstReadTimeout{3};
+constexpr std::chrono::seconds kRecordTimeout{15};
 constexpr std::size_t kOpenSessionsMax = 100;
 /// A poll returns if the session clock has been corrected by more since the device's last reply.
 constexpr milliseconds kClockStepMax{100};
@@ -114,6 +115,7 @@ Task<Result<core::PollReply>> Sessions::wait_for_change(Principal who, core::Pol
           reply.session && reply.session->open &&
           std::ranges::count(reply.session->participants, who.key(), &core::Participant::account) > 0;
       devices.set_in_open_session(listed.key(), takes_part && !request.device.following.empty());
+      if (takes_part && host) keep_open(*host);
     }
     watch_lists(who, request, reply);
     reply.version = version_of(reply);
@@ -157,6 +159,27 @@ bool Sessions::watch_session(const Principal& who, const core::Device& device, c
       asked < now + kAttachTimeout)
     reply.attach = attach.id();
   return true;
+}
+
+/// Any participant's poll does this, because the device that plays may use an older node.
+void Sessions::keep_open(const Principal& host) {
+  const auto name = session_document(host);
+  const auto snapshot = documents_->watch(name);
+  if (snapshot && snapshot->session.needs_sound_record(parts_.hub.session_time()) && sounds(host) &&
+      recording_.insert(name).second)
+    background_.spawn([this, name] { return write_sound_record(name); });
+}
+
+/// After a failure, the next poll tries again.
+Task<void> Sessions::write_sound_record(std::string name) {
+  const auto now = parts_.hub.session_time();
+  listeners::Store::Change change = [now](Document& document, const NextStamp& next) {
+    if (read_session(document).needs_sound_record(now)) record_sound(document, now, next);
+    return Result<void>();
+  };
+  (void)co_await documents_->edit(name, std::move(change), core::Receipt(),
+                                  parts_.clock.now() + kRecordTimeout);
+  recording_.erase(name);
 }
 
 void Sessions::watch_lists(const Principal& who, const core::PollRequest& request, core::PollReply& reply) {

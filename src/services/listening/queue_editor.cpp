@@ -29,6 +29,19 @@ std::size_t excess_of(std::size_t count) {
   return count - std::min(count, core::kSessionEntriesMax);
 }
 
+/// Round robin over the Up next entries from `begin` on: the user's next song follows their last one, after
+/// at most one song of everybody else. It needs no state besides the order, and never reorders what is there.
+std::size_t next_turn(const Entries& entries, std::size_t begin, std::string_view user) {
+  const auto is_up_next = [&](std::size_t i) { return i < entries.size() && entries[i].up_next; };
+  auto index = begin;
+  for (auto i = begin; is_up_next(i); ++i) {
+    if (entries[i].added_by == user) index = i + 1;
+  }
+  std::set<std::string_view> served;
+  while (is_up_next(index) && served.insert(entries[index].added_by).second) ++index;
+  return index;
+}
+
 std::unexpected<core::Error> entry_gone() {
   return core::fail(core::Errc::kConflict,
                     core::message("listening_entry_gone",
@@ -107,18 +120,26 @@ void QueueEditor::set(Entries entries) {
   rearrange(entries, 0);
 }
 
-core::Result<void> QueueEditor::add(Entries added, Command::Place place, bool start) {
+core::Result<void> QueueEditor::add(Entries added, Command::Place place, bool open) {
   Entries entries = state_.entries;
   const auto dropped = excess_of(entries.size() + added.size());
   if (dropped > (current_.repeat == core::Repeat::kAll ? 0 : current_.index)) return queue_full();
-  if (start && entries.empty()) current_.paused = false;
+  if (open && entries.empty()) current_.paused = false;
 
-  auto index = entries.size();
-  if (place != Command::Place::kEnd) {
-    index = place == Command::Place::kNext ? current_.index + 1 : end_of_up_next();
-    for (auto& entry : added) entry.up_next = true;
+  for (auto& entry : added) entry.up_next = place != Command::Place::kEnd;
+  if (open && place == Command::Place::kUpNext) {
+    // A wish that is playing counts as its user's turn.
+    auto begin = current_.index + (current_id() != 0 && !entries[current_.index].up_next ? 1 : 0);
+    for (const auto& entry : added) {
+      begin = next_turn(entries, begin, entry.added_by);
+      entries.insert(iterator_at(entries, begin), entry);
+    }
+  } else {
+    auto index = entries.size();
+    if (place != Command::Place::kEnd)
+      index = place == Command::Place::kNext ? current_.index + 1 : end_of_up_next();
+    entries.insert(iterator_at(entries, index), added.begin(), added.end());
   }
-  entries.insert(iterator_at(entries, index), added.begin(), added.end());
   entries.erase(entries.begin(), iterator_at(entries, dropped));
   rearrange(entries, current_.index - dropped);
   return {};
@@ -136,6 +157,14 @@ void QueueEditor::remove(const std::vector<core::EntryId>& ids) {
   if (successor == entries.size() && current_id() != 0 && current_.repeat == core::Repeat::kAll)
     successor = 0;
   rearrange(entries, successor);
+}
+
+void QueueEditor::remove_added_by(std::string_view user) {
+  std::vector<core::EntryId> ids;
+  for (const auto& entry : current_.repeat == core::Repeat::kAll ? std::span(state_.entries) : upcoming()) {
+    if (entry.added_by == user && entry.id != current_id()) ids.push_back(entry.id);
+  }
+  if (!ids.empty()) remove(ids);
 }
 
 core::Result<void> QueueEditor::move(core::EntryId id, core::EntryId before) {

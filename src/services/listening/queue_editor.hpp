@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "services/listening/session_document.hpp"
@@ -33,9 +34,12 @@ class QueueEditor {
   void load(const Command& command, Entries entries, bool keep_up_next);
   /// The current song plays on if it is among them. Otherwise the queue waits at its start.
   void set(Entries entries);
-  /// With `start`, an empty queue begins to play even if it was paused. kTooLarge if there is no room.
-  core::Result<void> add(Entries added, Command::Place place, bool start);
+  /// In an `open` session, people take turns in Up next, and an empty queue begins to play even if it was
+  /// paused. kTooLarge if there is no room.
+  core::Result<void> add(Entries added, Command::Place place, bool open);
   void remove(const std::vector<core::EntryId>& ids);
+  /// Removes the user's entries that are yet to play. The current one plays on.
+  void remove_added_by(std::string_view user);
   core::Result<void> move(core::EntryId id, core::EntryId before);
   void shuffle(std::uint64_t seed);
 

@@ -77,10 +77,30 @@ void read_guests(const Document& document, SessionState& state) {
   }
 }
 
+/// An older node opens a session without replacing the record, so one from before the opening does not count.
+std::optional<core::WallTime> read_sounded(const Document& document) {
+  const auto* time = document.fields.find("sounded");
+  if (time == nullptr || document.fields.find("opening") == nullptr) return std::nullopt;
+  const auto& fields = document.fields.entries();
+  if (fields.at("sounded").stamp < fields.at("opening").stamp) return std::nullopt;
+  return listeners::time_from(*time);
+}
+
 }  // namespace
 
-bool SessionState::is_open(const core::Principal& owner, core::WallTime now) const {
-  return opening.host() == owner.key() && now - kOpenAfterLastCommand < listeners::time_of(commands.time());
+bool SessionState::is_open(const core::Principal& owner, core::WallTime now, bool sounds) const {
+  const auto last_command = listeners::time_of(commands.time());
+  return opening.host() == owner.key() && now - kOpenAfterLastCommand < last_command &&
+         (sounds || now - kOpenAfterLastSound < sounded.value_or(last_command));
+}
+
+bool SessionState::needs_sound_record(core::WallTime now) const {
+  // A time in the future came from a wrong clock.
+  return !sounded || *sounded <= now - kSoundRecordInterval || *sounded >= now + kSoundRecordInterval;
+}
+
+void record_sound(Document& document, core::WallTime now, const NextStamp& next) {
+  document.fields.put("sounded", listeners::raw(now), next());
 }
 
 const core::Participant* SessionState::guest(const std::string& account) const {
@@ -89,9 +109,9 @@ const core::Participant* SessionState::guest(const std::string& account) const {
 }
 
 core::Result<void> SessionState::check_access(const core::Principal& who, const core::Principal& owner,
-                                              core::WallTime now) const {
+                                              bool open) const {
   if (who.key() == owner.key()) return {};
-  if (!is_open(owner, now)) return session_not_open();
+  if (!open) return session_not_open();
   if (!removed.contains(who.key())) return {};
   return core::fail(
       core::Errc::kForbidden,
@@ -118,6 +138,7 @@ SessionState read_session(const Document& document) {
   SessionState state;
   state.anchor = field_or_default<stored::Timeline>(document, "list");
   state.opening = field_or_default<stored::Opening>(document, "opening");
+  state.sounded = read_sounded(document);
   state.host = read_participant(document, "");
   read_release(document, state);
   if (!state.queue_hidden) read_queue(document, state);

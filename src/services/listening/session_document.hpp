@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -32,6 +33,10 @@ using listeners::NextStamp;
 
 /// So that a forgotten session does not let others in on what its host plays later.
 inline constexpr std::chrono::hours kOpenAfterLastCommand{24};
+/// So that guests are not left in a session whose host has gone.
+inline constexpr std::chrono::minutes kOpenAfterLastSound{30};
+/// How often a session that sounds is written to say so.
+inline constexpr std::chrono::minutes kSoundRecordInterval{5};
 inline constexpr std::chrono::seconds kAttachTimeout{8};
 /// A timeline that starts further in the future reads as paused.
 inline constexpr std::chrono::seconds kClockErrorMax{5};
@@ -43,6 +48,7 @@ struct SessionState {
   stored::Timeline anchor;
   bool from_app = false;
   stored::Opening opening;
+  std::optional<core::WallTime> sounded;  ///< none if only older nodes have served this opening
   core::Participant host;                 ///< without account and user
   std::vector<core::Participant> guests;  ///< without user
   std::set<std::string> removed;          ///< accounts
@@ -52,12 +58,14 @@ struct SessionState {
   stored::Commands commands;
   std::uint64_t revision = 0;
 
-  bool is_open(const core::Principal& owner, core::WallTime now) const;
+  /// `sounds`: a participant's device plays it at this moment.
+  bool is_open(const core::Principal& owner, core::WallTime now, bool sounds) const;
+  /// Whether an open session that sounds is due for record_sound().
+  bool needs_sound_record(core::WallTime now) const;
   /// Null unless the account has joined.
   const core::Participant* guest(const std::string& account) const;
   /// The errors of ListeningSessions::session().
-  core::Result<void> check_access(const core::Principal& who, const core::Principal& owner,
-                                  core::WallTime now) const;
+  core::Result<void> check_access(const core::Principal& who, const core::Principal& owner, bool open) const;
 };
 
 std::string session_document(const core::Principal& host);
@@ -65,6 +73,8 @@ std::string session_document(const core::Principal& host);
 /// queue's timeline. A field for each list would leave a tombstone at every load.
 std::string timeline_field(std::uint64_t list);
 SessionState read_session(const Document& document);
+/// Restarts kOpenAfterLastSound. Call after writing the opening, which voids an earlier record.
+void record_sound(Document& document, core::WallTime now, const NextStamp& next);
 std::unexpected<core::Error> session_not_open();
 
 /// Whether friends would miss an open session's queue: a guest follows it, or it plays for its host. Phones

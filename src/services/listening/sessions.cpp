@@ -145,12 +145,24 @@ Result<core::Principal> Sessions::find_host(const Principal& who, const std::str
   return found;
 }
 
+bool Sessions::sounds(const Principal& host) const {
+  const auto& devices = parts_.hub.devices();
+  const auto found = devices.followers().find(host.login());
+  if (found == devices.followers().end()) return false;
+  return std::ranges::any_of(found->second, [&](const auto& follower) {
+    return std::ranges::any_of(devices.of(follower.first), [&](const core::Device& device) {
+      return device.playing && device.following == host.login();
+    });
+  });
+}
+
 Result<Sessions::Session> Sessions::present(const Principal& who, const Principal& host,
                                             const std::shared_ptr<const Snapshot>& snapshot) const {
   const auto& state = snapshot->session;
   const auto now = parts_.hub.session_time();
   if (!snapshot->complete && state.revision == 0) return listeners::unproven();
-  if (auto access = state.check_access(who, host, now); !access) {
+  const bool open = state.is_open(host, now, sounds(host));
+  if (auto access = state.check_access(who, host, open); !access) {
     // An old copy on a node that is cut off must not send a guest away.
     const bool is_recent = listeners::time_of(state.commands.time()) > now - core::kPollWaitMax;
     return snapshot->complete || is_recent ? std::unexpected(std::move(access).error())
@@ -158,7 +170,7 @@ Result<Sessions::Session> Sessions::present(const Principal& who, const Principa
   }
 
   Session session;
-  session.open = state.is_open(host, now);
+  session.open = open;
   session.add_only = session.open && state.opening.add_only();
   const auto list = [&](core::Participant participant, const Principal& user) {
     participant.account = user.key();
@@ -206,13 +218,13 @@ Task<Result<Sessions::Session>> Sessions::execute(Principal who, Principal host,
   CommandContext context{who, host, {}};
   KADENZA_CO_TRY(context.entries, co_await make_entries(parts_.library, command, who.login(), deadline));
   if (command.action == Action::kRemoveGuest && who.key() == host.key()) {
-    KADENZA_CO_TRY(const auto guest, parts_.principal_of(command.user));
-    context.target = guest.key();
+    KADENZA_CO_TRY(context.target, parts_.principal_of(command.user));
   }
   const auto& followers = parts_.hub.devices().followers();
   if (const auto found = followers.find(host.login()); found != followers.end()) {
     for (const auto& [account, devices] : found->second) context.online.insert(account);
   }
+  context.sounds = sounds(host);
 
   // The change runs on another thread, after waiting for the replicas.
   const auto began = parts_.clock.now();

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -56,6 +57,8 @@ class Sessions final : public core::ListeningSessions {
   core::Task<void> activate();
   core::Task<void> maintain();
   core::Result<Principal> find_host(const Principal& who, const std::string& host) const;
+  /// Whether a participant's device plays the host's open session.
+  bool sounds(const Principal& host) const;
   core::Result<Session> present(const Principal& who, const Principal& host,
                                 const std::shared_ptr<const Snapshot>& snapshot) const;
   Async<Session> read(Principal who, Principal host, Deadline deadline);
@@ -69,6 +72,9 @@ class Sessions final : public core::ListeningSessions {
   Async<core::PollReply> wait_for_change(Principal who, core::PollRequest request);
   /// Fills in the session, and returns false while it is being read for the first time.
   bool watch_session(const Principal& who, const core::Device& device, core::PollReply& reply);
+  /// Records in the background that the session sounds, if that is due.
+  void keep_open(const Principal& host);
+  core::Task<void> write_sound_record(std::string name);
   void watch_lists(const Principal& who, const core::PollRequest& request, core::PollReply& reply);
 
   const Parts parts_;
@@ -76,6 +82,7 @@ class Sessions final : public core::ListeningSessions {
   core::Background background_;
   const std::unique_ptr<WatchedDocuments> documents_;
   core::Background::Handle maintenance_;
+  std::set<std::string> recording_;  ///< the documents for which write_sound_record() runs
   bool stopping_ = false;
 };
 

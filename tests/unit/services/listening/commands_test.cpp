@@ -13,6 +13,7 @@
 
 #include "services/documents/edit.hpp"
 #include "services/listeners/erased_accounts.hpp"
+#include "services/listeners/fields.hpp"
 #include "support/manual_clock.hpp"
 
 namespace kadenza::services::listening {
@@ -37,8 +38,12 @@ class SessionCommands : public ::testing::Test {
     ++writer;
     clock.elapsed += 1ms;
     if (command.id == 0) command.id = writer * 10'000;
-    CommandContext context{
-        .who = {user}, .host = {"ana"}, .now = clock.wall_now(), .target = command.user, .online = online};
+    CommandContext context{.who = {user},
+                           .host = {"ana"},
+                           .now = clock.wall_now(),
+                           .target = {command.user},
+                           .online = online,
+                           .sounds = sounds};
     for (const char letter : songs) {
       core::SongId song;
       song.bytes[0] = static_cast<std::uint8_t>(letter);
@@ -89,6 +94,7 @@ class SessionCommands : public ::testing::Test {
   Document document;
   crdt::Writer writer = 0;
   std::set<std::string> online;
+  bool sounds = true;
 };
 
 TEST_F(SessionCommands, PauseSeekAndTheEndOfTheQueue) {
@@ -182,6 +188,67 @@ TEST_F(SessionCommands, AddOnlyGuestsWaitInLineAndRemoveOnlyTheirOwnSongs) {
   EXPECT_FALSE(error_of("bea", {.action = kAdd, .place = Place::kNext}, "yz"));
   EXPECT_FALSE(error_of("bea", {.action = kRemove, .entries = {id('y')}}));
   EXPECT_EQ(queue(), "axzbc");
+}
+
+TEST_F(SessionCommands, PeopleTakeTurnsInUpNext) {
+  for (const auto* guest : {"carl", "dan"}) error_of(guest, {.action = kOutput});
+  error_of("bea", {.action = kAdd}, "12345");
+  error_of("carl", {.action = kAdd}, "x");
+  error_of("carl", {.action = kAdd}, "y");
+  EXPECT_EQ(queue(), "a1x2y345bc");
+  apply({.action = kAdd}, "PQ");
+  EXPECT_EQ(queue(), "a1xP2yQ345bc");
+
+  apply({.action = kSkip, .entry = id('3')});
+  error_of("dan", {.action = kAdd}, "!");
+  EXPECT_TRUE(queue().ends_with("3!45bc")) << queue();
+  EXPECT_EQ(playing_after(12s), "!2");
+  error_of("dan", {.action = kAdd}, "?");
+  EXPECT_TRUE(queue().ends_with("3!4?5bc")) << queue();
+  EXPECT_EQ(playing(), "!2");
+
+  apply({.action = kEnd});
+  apply({.action = kAdd}, "R");
+  EXPECT_TRUE(queue().ends_with("3!4?5Rbc")) << queue();
+}
+
+TEST_F(SessionCommands, WaitingSongsGoWithTheirGuest) {
+  error_of("carl", {.action = kOutput});
+  error_of("bea", {.action = kAdd}, "123");
+  error_of("carl", {.action = kAdd}, "xyz");
+  EXPECT_EQ(playing_after(32s), "22");
+  apply({.action = kRemoveGuest, .user = "bea"});
+  EXPECT_EQ(queue() + ' ' + playing(), "a1x2yzbc 22");
+  apply({.action = kRepeat, .repeat = core::Repeat::kAll});
+  EXPECT_FALSE(error_of("carl", {.action = kLeave}));
+  apply({.action = kLeave});
+  EXPECT_EQ(queue() + ' ' + playing(), "a12bc 22");
+}
+
+TEST_F(SessionCommands, AGuestsCommandsDoNotKeepASilentSessionOpen) {
+  sounds = false;
+  clock.elapsed += kOpenAfterLastSound - 1min;
+  EXPECT_FALSE(error_of("bea", {.action = kAdd}, "x"));
+  clock.elapsed += 1min;
+  EXPECT_EQ(error_of("bea", {.action = kAdd}, "y"), Errc::kNotFound);
+  apply({.action = kOpen});
+  EXPECT_TRUE(read_session(document).guests.empty());
+  EXPECT_FALSE(error_of("bea", {.action = kOutput}));
+}
+
+TEST_F(SessionCommands, AnOlderNodesOpeningCountsFromItsCommand) {
+  sounds = false;
+  clock.elapsed += 2h;
+  auto commands = read_session(document).commands;
+  commands.set_time(listeners::milliseconds_of(clock.wall_now()));
+  const auto reopen = [&](Document& target, const NextStamp& next) {
+    target.fields.put("opening", read_session(target).opening.SerializeAsString(), next());
+    target.fields.put("commands", commands.SerializeAsString(), next());
+    return core::Result<void>();
+  };
+  ASSERT_TRUE(documents::apply_edit(document, reopen, ++writer, clock.wall_now()));
+  EXPECT_FALSE(read_session(document).is_open({"ana"}, clock.wall_now() + kOpenAfterLastSound, false));
+  EXPECT_FALSE(error_of("bea", {.action = kAdd}, "x"));
 }
 
 TEST_F(SessionCommands, ARemovedGuestStaysOutUntilTheNextOpening) {
@@ -318,8 +385,8 @@ TEST_F(SessionCommands, AnOpeningLapsesADayAfterTheLastCommand) {
 
 TEST_F(SessionCommands, ADocumentThatAJoinGaveToAnotherAccountIsClosed) {
   const auto state = read_session(document);
-  EXPECT_TRUE(state.is_open({"ana"}, clock.wall_now()));
-  EXPECT_FALSE(state.is_open({.user = "ana", .account_id = "other"}, clock.wall_now()));
+  EXPECT_TRUE(state.is_open({"ana"}, clock.wall_now(), true));
+  EXPECT_FALSE(state.is_open({.user = "ana", .account_id = "other"}, clock.wall_now(), true));
 }
 
 TEST_F(SessionCommands, ItIsErasedWithItsHost) {

@@ -215,6 +215,38 @@ TEST_F(Polls, ClosingTheOutputPausesAnOpenSessionUnlessAGuestListens) {
   EXPECT_TRUE(is_paused_after_closing());
 }
 
+TEST_F(Polls, AnOpenSessionLetsItsGuestsGoOnceNothingHasSoundedForAWhile) {
+  // Returns whether Bea, who only adds songs, is still in the session.
+  const auto spend = [&](std::chrono::minutes time, bool host_polls) {
+    bool stays = true;
+    for (auto left = time; stays && left > 0min; --left) {
+      if (host_polls) poll();
+      stays = reply_of(start(sessions.poll({"bea"}, {.device = {.id = "tv", .following = "ana"}})))
+                  .value()
+                  .session.has_value();
+      engine.run_for(1min);
+    }
+    return stays;
+  };
+  load.repeat = core::Repeat::kAll;
+  send(load);
+  send({.action = Action::kOpen});
+  start(sessions.command({"bea"}, "ana", {.action = Action::kOutput}, core::Deadline::max()));
+  phone.following = "ana";
+  phone.playing = true;
+  const auto opened = disk.states();
+  EXPECT_TRUE(spend(kSoundRecordInterval - 1min, true));
+  EXPECT_EQ(disk.states(), opened);
+  EXPECT_TRUE(spend(3h, true));
+
+  // The laptop is closed, and the timeline runs on.
+  EXPECT_TRUE(spend(kOpenAfterLastSound - kSoundRecordInterval - 1min, false));
+  EXPECT_FALSE(spend(kSoundRecordInterval + 2min, false));
+  // What its host plays later is private.
+  EXPECT_FALSE(spend(1min, true));
+  EXPECT_FALSE(reply_of(poll()).value().session.value().open);
+}
+
 TEST_F(Polls, AnAppRestartsAnOutputThatPausedByItself) {
   const auto choice = [&] {
     poll();
