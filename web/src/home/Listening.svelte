@@ -27,7 +27,7 @@
         <li>
           <button
             class="panel"
-            title={t('song.play', { title: song.title, artist: song.artist })}
+            title={t(player.onlyAdds ? 'together.add.song' : 'song.play', { title: song.title, artist: song.artist })}
             onclick={() => player.playSongs([song])}
           >
             <Cover

@@ -39,7 +39,7 @@
 
 <Shelf />
 <PageTitle title={t('nav.kept')}>
-  {#if songs.length > 0}<button class="button primary" onclick={() => player.playSongs(songs)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>{/if}
+  {#if songs.length > 0}<button class="button primary" onclick={() => player.playSongs(songs)}>{#if player.onlyAdds}{t('action.add')}{:else}<Play size={18} fill="currentColor" /> {t('album.play_button')}{/if}</button>{/if}
 </PageTitle>
 {#if middleware.missing}
   <p class="panel">{t('kept.off')} <a href="certificate">{t('kept.why')}</a></p>

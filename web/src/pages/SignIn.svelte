@@ -3,11 +3,15 @@
   import { ApiError } from '../api/client';
   import { t } from '../i18n/index.svelte';
   import { problemText } from '../i18n/problem';
+  import { current } from '../router.svelte';
   import { session } from '../session.svelte';
   import Entrance from '../shell/Entrance.svelte';
+  import { pageFor } from './index';
 
   let { refused }: { refused: unknown } = $props();
 
+  /** Of the listening session that the link leads to. */
+  const host = $derived(pageFor(current().path).values.host);
   let user = $state('');
   let password = $state('');
   let busy = $state(false);
@@ -34,7 +38,7 @@
 </script>
 
 <Entrance title={t('sign_in.title')}>
-  <p class="muted">{t('sign_in.what')}</p>
+  <p class="muted">{host ? t('sign_in.session', { host }) : t('sign_in.what')}</p>
   <form onsubmit={submit}>
     {#if session.expired}<p class="note" role="status">{t('sign_in.expired')}</p>{/if}
     <label class="field">{t('sign_in.user')}
@@ -44,7 +48,7 @@
     {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
     <button class="button primary" disabled={busy}>{busy ? t('sign_in.busy') : t('sign_in.button')}</button>
   </form>
-  <p class="muted small">{t('sign_in.hint')}</p>
+  <p class="muted small">{host ? t('sign_in.session.hint', { host }) : t('sign_in.hint')}</p>
 </Entrance>
 
 <style>

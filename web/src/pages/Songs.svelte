@@ -6,6 +6,7 @@
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { playPaged, playQuery } from '../player/lists';
+  import { player } from '../player/player.svelte';
   import { current, go, remember } from '../router.svelte';
   import Choice from '../ui/Choice.svelte';
   import Letters from '../ui/Letters.svelte';
@@ -31,6 +32,7 @@
       return made;
     });
   });
+  const shuffle = $derived(t(player.onlyAdds ? 'together.add.shuffled' : 'songs.shuffle_all'));
 
   function choose(value: (typeof orders)[number]) {
     go(api.withQuery('/songs', { ...Object.fromEntries(current().query), order: value, start: null }), { replace: true });
@@ -41,7 +43,7 @@
 <PageTitle {title}>
   <div class="tools">
     <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))} onchoose={choose} />
-    <button class="button small" aria-label={t('songs.shuffle_all')} onclick={() => playQuery({ artist }, true)}><Shuffle size={16} /> <span>{t('songs.shuffle_all')}</span></button>
+    <button class="button small" aria-label={shuffle} onclick={() => playQuery({ artist }, true)}><Shuffle size={16} /> <span>{shuffle}</span></button>
   </div>
 </PageTitle>
 {#if order === 'title'}<Letters error={pager.cursor ? null : pager.error} />{/if}

@@ -47,7 +47,7 @@
       <button type="button" class="icon clear" aria-label={t('search.clear')} onclick={() => { search(''); document.getElementById('search')?.focus(); }}><X size={18} /></button>
     {:else}<kbd aria-hidden="true">/</kbd>{/if}
   </form>
-  {#if live.parts}<live.parts.DevicesButton />{/if}
+  {#if live.parts}<live.parts.TogetherButton only="wide" /><live.parts.DevicesButton />{/if}
   <Menu label={t('account.menu', { user: session.current?.user ?? '' })}>
     {#snippet button()}<User size={24} strokeWidth={1.7} />{/snippet}
     <a role="menuitem" href="account"><User size={18} /> {t('nav.account')}</a>

@@ -12,6 +12,7 @@
   import { middleware } from '../middleware.svelte';
   import { attempt } from '../ui/attempt';
   import CopyField from '../ui/CopyField.svelte';
+  import Dialog from '../ui/Dialog.svelte';
   import Switch from '../ui/Switch.svelte';
   import Action from './Action.svelte';
   import Row from './Row.svelte';
@@ -38,59 +39,53 @@
   }
 </script>
 
-<h3>{t('together.friends')}</h3>
-{#if !session?.open}
-  <p class="muted">{t('together.about')}</p>
-  <div><Action primary text={t('together.start')} run={() => together.open()} /></div>
-{:else}
-  {@const { host } = session}
-  <ul aria-label={t('together.participants')}>
-    {#each session.participants as { user, device, online } (user)}
-      {@const doing = t(`together.state.${!online ? 'away' : device ? 'listening' : 'adding'}`)}
-      <Row
-        Icon={device ? Headphones : ListPlus}
-        name={user}
-        about={joined(user === host ? t('together.host') : '', doing)}
-        active={online && !!device}
-      >
-        {#if host === me && user !== me}
-          <Action
-            text={t('together.remove')}
-            label={t('together.remove.named', { user })}
-            run={() => together.send({ action: 'remove_guest', user })}
-          />
-        {/if}
-      </Row>
-    {/each}
-  </ul>
-  {#if host === me}
-    {#await linkTo(me) then value}<CopyField label={t('together.link')} {value} qr />{/await}
-    <Switch
-      label={t('together.add_only')}
-      about={t('together.add_only.about')}
-      checked={session.add_only}
-      onchange={(add_only) => attempt(() => together.send({ action: 'open', add_only }))}
-    />
-    <div class="toolbar">
+<Dialog title={t('together.title')}>
+  {#if !session?.open}<p class="muted">{t('together.about')}</p>{/if}
+  <div class="toolbar" tabindex="-1">
+    {#if !session?.open}
+      <Action primary text={t('together.start')} run={() => together.open()} />
+    {:else if session.host === me}
       {#if !together.followed && session.participants.some(({ online }) => online)}
-        <Action text={t('together.listen')} run={() => together.join(host, true)} />
+        <Action text={t('together.listen')} run={() => together.join(me, true)} />
       {:else if !together.followed}
         <Action primary text={t('together.start')} run={() => together.open()} />
       {/if}
       <Action text={t('together.end')} run={() => together.send({ action: 'end' })} />
-    </div>
-  {:else}
-    {#if session.add_only}<p class="muted">{t('together.add_only.notice')}</p>{/if}
-    <div class="toolbar">
+    {:else}
+      {@const { host } = session}
       <Action text={t(listens ? 'together.only_add' : 'together.listen')} run={() => together.join(host, !listens)} />
       <Action text={t('together.leave')} run={() => together.leave()} />
-    </div>
+    {/if}
+  </div>
+  {#if session?.open}
+    {@const { host, add_only } = session}
+    {#if host === me}
+      {#await linkTo(me) then value}<CopyField label={t('together.link')} {value} qr />{/await}
+      <Switch
+        label={t('together.add_only')}
+        about={t('together.add_only.about')}
+        checked={add_only}
+        onchange={(add_only) => attempt(() => together.send({ action: 'open', add_only }))}
+      />
+    {:else if add_only}<p class="muted">{t('together.add_only.notice')}</p>{/if}
+    <ul aria-label={t('together.participants')}>
+      {#each session.participants as { user, device, online } (user)}
+        {@const doing = t(`together.state.${!online ? 'away' : device ? 'listening' : 'adding'}`)}
+        <Row
+          Icon={device ? Headphones : ListPlus}
+          name={user}
+          about={joined(user === host ? t('together.host') : '', doing)}
+          active={online && !!device}
+        >
+          {#if host === me && user !== me}
+            <Action
+              text={t('together.remove')}
+              label={t('together.remove.named', { user })}
+              run={() => together.send({ action: 'remove_guest', user })}
+            />
+          {/if}
+        </Row>
+      {/each}
+    </ul>
   {/if}
-{/if}
-
-<style>
-  h3 {
-    padding-top: 18px;
-    border-top: 1px solid var(--line);
-  }
-</style>
+</Dialog>

@@ -6,12 +6,14 @@
   import Section from '../ui/Section.svelte';
   import { current } from './current.svelte';
   import Row from './Row.svelte';
+  import TogetherButton from './TogetherButton.svelte';
 
   const together = $derived(current());
   const all = $derived(together?.presence.connected ? together.presence.events!.open_sessions : []);
   const sessions = $derived(all.filter(({ host }) => host !== together?.following));
 </script>
 
+<TogetherButton only="narrow" />
 {#if sessions.length > 0}
   <Section title={t('together.open_sessions')}>
     <ul>

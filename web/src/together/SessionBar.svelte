@@ -1,10 +1,12 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
   Says where the music plays and with whom, unless that is just here and alone. -->
 <script lang="ts">
+  import Chevron from '@lucide/svelte/icons/chevron-right';
   import Speaker from '@lucide/svelte/icons/monitor-speaker';
   import Users from '@lucide/svelte/icons/users';
   import { t } from '../i18n/index.svelte';
   import { attempt } from '../ui/attempt';
+  import { openDialog } from '../ui/dialogs.svelte';
   import { current } from './current.svelte';
   import { companyOf, statusOf } from './status';
 
@@ -18,13 +20,22 @@
     <section aria-label={t('together.label')}>
       {#if company}<Users size={18} />{:else}<Speaker size={18} />{/if}
       <p>
-        {#if company}<strong>{company}</strong>{/if}
+        {#if company}
+          <button
+            aria-haspopup="dialog"
+            onclick={() => openDialog(import('./Friends.svelte'), { together: together! })}
+            >{company}<Chevron size={16} /></button
+          >
+        {/if}
         {#if status}<span>{status.text}</span>{/if}
       </p>
       <span class="toolbar">
         {#each status?.actions ?? [] as { label, run } (label)}
           <button class="button small" class:primary={status?.urgent} onclick={() => attempt(run)}>{label}</button>
         {/each}
+        {#if company && !together?.followed?.isHost}
+          <button class="button small" onclick={() => together!.leave()}>{t('together.leave')}</button>
+        {/if}
       </span>
     </section>
   {/if}
@@ -42,6 +53,7 @@
     z-index: 7;
   }
   section {
+    position: relative;
     display: flex;
     flex-wrap: wrap;
     align-items: center;
@@ -61,5 +73,19 @@
     font-size: 14px;
     line-height: 1.3;
     overflow-wrap: anywhere;
+  }
+  p button {
+    display: flex;
+    align-items: center;
+    font-weight: 700;
+    text-align: start;
+  }
+  p button::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+  }
+  .toolbar {
+    position: relative;
   }
 </style>

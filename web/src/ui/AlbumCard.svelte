@@ -1,5 +1,6 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
+  import ListPlus from '@lucide/svelte/icons/list-plus';
   import Mic from '@lucide/svelte/icons/mic-vocal';
   import Play from '@lucide/svelte/icons/play';
   import { album as albumOf } from '../api/client';
@@ -39,7 +40,8 @@
     <a href="album/{album.id}" tabindex="-1" aria-hidden="true">
       <Cover song={album.cover_song} version={album.cover_hash} seed={album.id} size={220} />
     </a>
-    <button class="play" aria-label={t('album.play', { title: album.title })} onclick={play}><Play size={20} fill="currentColor" /></button>
+    <button class="play" aria-label={t(player.onlyAdds ? 'together.add.album' : 'album.play', { title: album.title })} onclick={play}>
+      {#if player.onlyAdds}<ListPlus size={20} />{:else}<Play size={20} fill="currentColor" />{/if}</button>
   </div>
   <a class="title cut" href="album/{album.id}"><Highlighted text={title} field="title" highlights={album.highlights} /></a>
   {#if detail !== undefined}
@@ -50,7 +52,7 @@
   {#if addedBy}<span class="muted cut">{t('credits.added_by', { name: addedBy })}</span>{/if}
   <Menu label={t('song.more', { title })} context>
     {#snippet heading()}<Subject {title} detail={album.artist} song={album.cover_song} version={album.cover_hash} seed={album.id} />{/snippet}
-    <button role="menuitem" onclick={play}><Play size={18} /> {t('album.play_button')}</button>
+    {#if !player.onlyAdds}<button role="menuitem" onclick={play}><Play size={18} /> {t('album.play_button')}</button>{/if}
     <SongsItems {songs} name={title} item={{ type: 'album', id: album.id }} />
     <Favorite kind="albums" id={album.id} item />
     <a role="menuitem" href="artist/{album.artist_id}"><Mic size={18} /> {t('song.to_artist')}</a>

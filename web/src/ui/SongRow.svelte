@@ -51,7 +51,7 @@
     {/if}
   </span>
   <span class="names">
-    <button class="title" aria-label={t('song.play', { title: song.title, artist: song.artist })}
+    <button class="title" aria-label={t(player.onlyAdds ? 'together.add.song' : 'song.play', { title: song.title, artist: song.artist })}
       aria-current={current || undefined} onclick={onplay}><span class="clamp"><Highlighted text={shortTitle ?? song.title} field="title" highlights={song.highlights} /></span></button>
     <span class="byline muted"><span class="artist cut">{#if song.missing}<strong title={t('song.missing.why')}>{t('song.missing')}</strong>{' · '}{/if}<ArtistLinks {song} /></span>
       {#if addedBy}<span class="adder cut" title={t('credits.added_by', { name: addedBy })}><User size={13} role="img" aria-label={t('credits.filter')} /> {addedBy}</span>{/if}</span>

@@ -12,14 +12,14 @@
 </script>
 
 <div bind:this={region} popover="manual" role="status" aria-live="polite">
-  {#each toasts() as { id, text, action } (id)}
+  {#each toasts() as { id, text, actions } (id)}
     <p>
-      {text}{#if action}<button
+      {text}{#each actions as action (action)}<button
           onclick={() => {
             dismiss(id);
             action.run();
           }}>{action.label}</button
-        >{/if}
+        >{/each}
     </p>
   {/each}
 </div>

@@ -3,7 +3,7 @@
 export interface Toast {
   id: number;
   text: string;
-  action?: { label: string; run: () => void };
+  actions: { label: string; run: () => void }[];
 }
 
 const shownMs = 4_500;
@@ -18,8 +18,9 @@ export function dismiss(id: number): void {
 }
 
 /** Says something in passing. */
-export function toast(text: string, action?: Toast['action']): void {
+export function toast(text: string, ...offered: (Toast['actions'][number] | undefined)[]): void {
   const id = next++;
-  shown = [...shown.slice(-2), { id, text, action }];
-  setTimeout(() => dismiss(id), action ? shownWithActionMs : shownMs);
+  const actions = offered.filter((one) => one !== undefined);
+  shown = [...shown.slice(-2), { id, text, actions }];
+  setTimeout(() => dismiss(id), actions.length > 0 ? shownWithActionMs : shownMs);
 }
