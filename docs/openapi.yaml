@@ -2737,6 +2737,8 @@ components:
         chosen_by: { type: integer, minimum: 0, description: The id of the command that chose the output. }
         volume: { type: [integer, "null"], minimum: 0, maximum: 100, description: Null until it is set for this output. }
         online: { type: boolean, description: One of the user's devices follows the session. }
+        sleep_at_ms: { type: integer, description: When the output pauses. A time in the past has no effect. }
+        sleep_after_song: { type: boolean }
     SessionEntry:
       type: object
       required: [id, song_id, duration_ms, added_by, up_next]
@@ -2774,6 +2776,7 @@ components:
         timeline: { $ref: "#/components/schemas/Timeline" }
         current: { $ref: "#/components/schemas/Timeline" }
         entries: { type: array, maxItems: 1000, description: Absent if the request has this `queue_version`., items: { $ref: "#/components/schemas/SessionEntry" } }
+        unshuffled: { type: array, maxItems: 1000, description: "With `entries`, while Shuffle is on: the order to return to. It may lack entries, and name some that are gone.", items: { type: integer } }
     SessionCommand:
       type: object
       description: |
@@ -2781,11 +2784,12 @@ components:
 
         | action | members | who | effect |
         |---|---|---|---|
-        | load | songs, index, position_ms, paused, repeat, up_next, device | control | Replaces the queue and drops unknown songs. `device` becomes the caller's output. Unplayed Up next entries stay; with `device`, only in an open session. |
+        | load | songs, index, position_ms, paused, repeat, up_next, unshuffled, device | control | Replaces the queue and drops unknown songs. `device` becomes the caller's output. Unplayed Up next entries stay; with `device`, only in an open session. |
         | set | songs | control | Replaces the queue. The current song plays on if it is among them. |
         | add | songs, place | participants | Drops played entries to make room, or answers 413. For add-only guests `next` means `up_next`. |
         | remove | entries | control | Add-only guests may remove their own unplayed entries. |
         | move | entry, before | control | To the end without `before`. |
+        | arrange | entries, up_next_entries, unshuffled | control | Puts `entries` in this order and says which are Up next. Others stay behind their predecessors. Without `unshuffled`, Shuffle is off. |
         | shuffle | | control | Shuffles what follows the current entry and Up next. |
         | play, pause | | control | `play` after the end restarts the queue. |
         | seek | entry, position_ms | control | Ignored unless `entry` is current. |
@@ -2793,6 +2797,7 @@ components:
         | repeat | repeat | control | |
         | output | device | anybody, if open | Chooses the caller's output, or none. A guest joins with it; 413 if the session is full. |
         | volume | volume | participants | Of the caller's output. |
+        | sleep | sleep_at_ms, sleep_after_song | participants | Sets the caller's sleep timer, or clears it. The output carries it out. |
         | leave | | guests | |
         | open | add_only | host | Opens it to all users until 24 h after the last command. |
         | remove_guest | user | host | Bars the user until the session is ended. |
@@ -2801,7 +2806,7 @@ components:
         | release | device | host | Empties a session that is not open, unless another device is the output. |
       required: [action]
       properties:
-        action: { type: string, enum: [load, set, add, remove, move, shuffle, play, pause, seek, skip, repeat, output, volume, leave, open, remove_guest, end, attach, release] }
+        action: { type: string, enum: [load, set, add, remove, move, shuffle, play, pause, seek, skip, repeat, output, volume, leave, open, remove_guest, end, attach, release, arrange, sleep] }
         id: { type: integer, minimum: 1, maximum: 4503599627370496, description: "Random. A retry with the same id, on any node, has no further effect." }
         at_ms: { type: integer, description: "When the user acted, on the session clock. Clamped to the last 5 s." }
         songs: { type: array, maxItems: 1000, items: { $ref: "#/components/schemas/Id" } }
@@ -2809,6 +2814,10 @@ components:
         up_next: { type: integer, minimum: 0, description: How many songs after `index` are Up next. }
         place: { type: string, enum: [next, up_next, end], default: up_next }
         entries: { type: array, maxItems: 1000, items: { type: integer } }
+        up_next_entries: { type: array, maxItems: 1000, items: { type: integer } }
+        unshuffled: { type: array, maxItems: 1000, items: { type: integer } }
+        sleep_at_ms: { type: integer, description: On the session clock. }
+        sleep_after_song: { type: boolean }
         entry: { type: integer }
         from: { type: integer }
         before: { type: integer }

@@ -58,6 +58,12 @@ struct Timeline {
   friend bool operator==(const Timeline&, const Timeline&) = default;
 };
 
+/// When a user's output pauses. Players carry it out.
+struct SleepTimer {
+  WallTime at{};  ///< the epoch: none
+  bool after_song = false;
+};
+
 struct Participant {
   std::string account;             ///< account_key()
   std::string user;                ///< the login name
@@ -65,6 +71,7 @@ struct Participant {
   std::uint64_t chosen_by = 0;     ///< the id of the command that chose it
   std::optional<unsigned> volume;  ///< in percent, if one was set since then
   bool online = false;             ///< one of the user's devices follows the session
+  SleepTimer sleep = {};
 };
 
 struct ListeningSession {
@@ -73,7 +80,9 @@ struct ListeningSession {
   bool add_only = false;                  ///< for guests
   bool from_app = false;                  ///< the queue was last replaced by `set`, not by `load`
   std::shared_ptr<const std::vector<SessionEntry>> entries;
-  std::uint64_t queue_version = 0;  ///< a hash of the entries
+  /// While Shuffle is on, the order to return to. It may lack entries, and name some that are gone.
+  std::shared_ptr<const std::vector<EntryId>> unshuffled;
+  std::uint64_t queue_version = 0;  ///< a hash of the entries and `unshuffled`
   Timeline timeline;                ///< as the last command left it
   Timeline current;                 ///< advanced to the time of the reply
   std::uint64_t revision = 0;       ///< greater after a command than in every state that the command saw
@@ -100,7 +109,9 @@ struct SessionCommand {
     kRemoveGuest,
     kEnd,
     kAttach,
-    kRelease
+    kRelease,
+    kArrange,
+    kSleep
   };
   enum class Place : std::uint8_t { kNext, kUpNext, kEnd };
 
@@ -112,6 +123,8 @@ struct SessionCommand {
   std::size_t up_next = 0;
   Place place = Place::kUpNext;
   std::vector<EntryId> entries;
+  std::vector<EntryId> up_next_entries;
+  std::optional<std::vector<EntryId>> unshuffled;
   EntryId entry = 0;
   EntryId from = 0;
   EntryId before = 0;
@@ -120,6 +133,7 @@ struct SessionCommand {
   std::optional<Repeat> repeat;
   std::string device;
   unsigned volume = 0;
+  SleepTimer sleep;
   bool add_only = false;
   std::string user;
 };

@@ -66,6 +66,7 @@ class CommandRun {
     if (state_.guest(account_) == nullptr)
       return core::fail(Errc::kForbidden, core::message("listening_not_joined", "Join the session first."));
     if (!state_.opening.add_only() || action == Action::kAdd || action == Action::kVolume) return {};
+    if (action == Action::kSleep) return {};
     if (action == Action::kRemove && removes_own_entries()) return {};
     return core::fail(Errc::kForbidden,
                       core::message("listening_add_only",
@@ -131,6 +132,13 @@ class CommandRun {
       case Action::kRelease:
         release();
         break;
+      case Action::kArrange:
+        queue_.arrange(command_);
+        set_unshuffled(state_.anchor.list());
+        break;
+      case Action::kSleep:
+        set_sleep();
+        break;
     }
     return {};
   }
@@ -138,6 +146,7 @@ class CommandRun {
   Result<void> load() {
     // A device's own queue has its own Up next, and what the session still has is from an earlier time.
     queue_.load(command_, context_.entries, open_ || command_.device.empty());
+    set_unshuffled(command_.id);
     if (command_.device.empty()) return {};
     if (account_.empty()) drop("attach");
     return choose_output();
@@ -148,6 +157,22 @@ class CommandRun {
     stored::AppList app;
     app.set_list(state_.anchor.list());
     put("app", app);
+    drop("unshuffled");
+  }
+
+  void set_unshuffled(std::uint64_t list) {
+    if (!command_.unshuffled) return drop("unshuffled");
+    stored::Unshuffled order;
+    order.set_list(list);
+    order.mutable_entries()->Add(command_.unshuffled->begin(), command_.unshuffled->end());
+    put("unshuffled", order);
+  }
+
+  void set_sleep() {
+    stored::Sleep sleep;
+    sleep.set_time(listeners::milliseconds_of(command_.sleep.at));
+    sleep.set_after_song(command_.sleep.after_song);
+    put("sleep/" + account_, sleep);
   }
 
   Result<void> add() {
@@ -233,6 +258,7 @@ class CommandRun {
     release.set_hides_list(true);
     put("release", release);
     drop("volume/");
+    drop("sleep/");
   }
 
   /// Makes the outcome of a release permanent, so that this command cannot change it.
@@ -240,6 +266,7 @@ class CommandRun {
     if (state_.queue_hidden) {
       queue_.write_as_read();
       drop("app");
+      drop("unshuffled");
     }
     auto settled = state_.release;
     settled.set_hides_list(false);
@@ -249,6 +276,7 @@ class CommandRun {
   void drop_participant(const std::string& account) {
     drop("output/" + account);
     drop("volume/" + account);
+    drop("sleep/" + account);
   }
   void drop(std::string_view field) {
     if (document_.fields.find(field) != nullptr) document_.fields.remove(field, next_());

@@ -48,6 +48,11 @@ std::uint64_t version_of(const core::PollReply& reply) {
   for (const auto& one : reply.session->participants)
     version.add(one.user, one.device, one.chosen_by, one.volume.has_value(), one.volume.value_or(0),
                 one.online);
+  for (const auto& one : reply.session->participants) {
+    // Without a timer, the version is the same as on older nodes.
+    if (one.sleep.after_song || one.sleep.at != core::WallTime())
+      version.add(one.user, listeners::milliseconds_of(one.sleep.at), one.sleep.after_song);
+  }
   return version.value();
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -157,6 +158,21 @@ void QueueEditor::shuffle(std::uint64_t seed) {
   rearrange(entries, current_.index);
 }
 
+void QueueEditor::arrange(const Command& command) {
+  std::map<core::EntryId, std::size_t> ranks;
+  for (const auto id : command.entries) ranks.try_emplace(id, ranks.size());
+  const std::set<core::EntryId> up_next(command.up_next_entries.begin(), command.up_next_entries.end());
+  Entries entries = state_.entries;
+  std::size_t rank = 0;
+  for (auto& entry : entries) {
+    const auto [found, is_unnamed] = ranks.try_emplace(entry.id, rank);
+    if (!is_unnamed) entry.up_next = up_next.contains(entry.id);
+    rank = found->second;
+  }
+  std::ranges::stable_sort(entries, {}, [&](const auto& entry) { return ranks.at(entry.id); });
+  rearrange(entries, current_.index);
+}
+
 void QueueEditor::set_paused(const Command& command, bool paused) {
   const bool restarts = !paused && current_id() == 0;
   if (paused == current_.paused && paused != state_.anchor.playing() && !restarts) return;
@@ -226,6 +242,12 @@ void QueueEditor::rearrange(const Entries& entries, std::size_t successor) {
 
 void QueueEditor::write_entries(const Entries& entries) {
   auto items = state_.items;
+  // An item's value is immutable, so an entry that enters or leaves Up next is stored again.
+  std::set<std::pair<core::EntryId, bool>> kept;
+  for (const auto& entry : entries) kept.emplace(entry.id, entry.up_next);
+  for (const auto& entry : state_.entries) {
+    if (!kept.contains({entry.id, entry.up_next})) items.erase(entry.id);
+  }
   std::vector<crdt::OrderedList::Wanted> wanted;
   for (const auto& entry : entries) {
     // Duplicates stay, because two nodes could each remove the one that the other keeps.

@@ -38,6 +38,8 @@ class QueueEditor {
   void remove(const std::vector<core::EntryId>& ids);
   core::Result<void> move(core::EntryId id, core::EntryId before);
   void shuffle(std::uint64_t seed);
+  /// An entry that the command does not name, such as a concurrent addition, stays behind its predecessor.
+  void arrange(const Command& command);
 
   void set_paused(const Command& command, bool paused);
   void seek(const Command& command);

@@ -24,6 +24,8 @@ core::Participant read_participant(const Document& document, const std::string& 
       .account = account, .device = output.device(), .chosen_by = output.chosen_by()};
   const auto volume = listeners::parsed<stored::Volume>(document, "volume/" + account);
   if (volume && volume->chosen_by() == output.chosen_by()) participant.volume = volume->percent();
+  const auto sleep = field_or_default<stored::Sleep>(document, "sleep/" + account);
+  participant.sleep = {listeners::time_of(sleep.time()), sleep.after_song()};
   return participant;
 }
 
@@ -58,6 +60,11 @@ void read_queue(const Document& document, SessionState& state) {
     state.entries.push_back(
         {entry.id(), *song, milliseconds(entry.duration_ms()), entry.added_by(), entry.up_next()});
     version.add(*item.value);
+  }
+  const auto order = listeners::parsed<stored::Unshuffled>(document, "unshuffled");
+  if (order && order->list() == state.anchor.list()) {
+    state.unshuffled.emplace(order->entries().begin(), order->entries().end());
+    version.add(order->SerializeAsString(), true);
   }
   state.queue_version = version.value();
 }

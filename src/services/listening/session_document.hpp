@@ -39,6 +39,7 @@ inline constexpr std::chrono::seconds kClockErrorMax{5};
 struct SessionState {
   std::vector<core::SessionEntry> entries;
   std::multimap<core::EntryId, crdt::Stamp> items;  ///< where the document has each entry and its duplicates
+  std::optional<std::vector<core::EntryId>> unshuffled;
   std::uint64_t queue_version = 0;
   stored::Timeline anchor;
   bool from_app = false;

@@ -31,6 +31,7 @@ constexpr std::chrono::seconds kFollowTimeout{3};
 
 Result<void> check_command(const core::SessionCommand& command) {
   if (command.songs.size() > core::kSessionEntriesMax) return queue_full();
+  if (command.unshuffled && command.unshuffled->size() > core::kSessionEntriesMax) return queue_full();
   if (command.index > 0 && command.index >= command.songs.size())
     return core::fail(Errc::kInvalidArgument, "The index must be that of one of the songs, counted from 0.");
   return check_device_id(command.device);
@@ -174,6 +175,7 @@ Result<Sessions::Session> Sessions::present(const Principal& who, const Principa
   }
   session.from_app = state.from_app;
   session.entries = {snapshot, &state.entries};
+  if (state.unshuffled) session.unshuffled = {snapshot, &*state.unshuffled};
   session.queue_version = state.queue_version;
   session.timeline = resolve(state.anchor, state.entries, now);
   session.current = advance(session.timeline, state.entries, now);

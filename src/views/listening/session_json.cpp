@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -45,8 +46,10 @@ constexpr auto kActions = std::to_array<ActionSyntax>({
     {"end"},
     {"attach", {"device"}},
     {"release", {"device"}},
+    {"arrange", {"entries"}},
+    {"sleep"},
 });
-static_assert(kActions.size() == std::to_underlying(SessionCommand::Action::kRelease) + 1);
+static_assert(kActions.size() == std::to_underlying(SessionCommand::Action::kSleep) + 1);
 
 constexpr core::EntryId kEntryIdMax = core::kCommandIdMax + core::kSessionEntriesMax;
 
@@ -75,6 +78,17 @@ SessionCommand::Action read_action(core::JsonInput& input, const boost::json::ob
       input.reject(member, fmt::format("given for {}", syntax.name));
   }
   return *action;
+}
+
+std::vector<core::EntryId> read_entry_ids(core::JsonInput& input, const boost::json::object& body,
+                                          std::string_view member) {
+  std::vector<core::EntryId> ids;
+  for (const auto& entry : input.list(body, member)) {
+    boost::system::error_code error;
+    ids.push_back(entry.to_number<core::EntryId>(error));
+    if (error) input.reject(member, "an array of entry ids");
+  }
+  return ids;
 }
 
 std::string hash_text(std::uint64_t hash) {
@@ -118,11 +132,10 @@ core::Result<SessionCommand> parse_command(const boost::json::object& body) {
   command.up_next = input.number(body, "up_next", core::kSessionEntriesMax).value_or(0);
   command.place =
       read_choice<SessionCommand::Place>(input, body, "place", kPlaceNames).value_or(command.place);
-  for (const auto& entry : input.list(body, "entries")) {
-    boost::system::error_code error;
-    command.entries.push_back(entry.to_number<core::EntryId>(error));
-    if (error) input.reject("entries", "an array of entry ids");
-  }
+  command.entries = read_entry_ids(input, body, "entries");
+  command.up_next_entries = read_entry_ids(input, body, "up_next_entries");
+  if (core::JsonInput::member(body, "unshuffled") != nullptr)
+    command.unshuffled = read_entry_ids(input, body, "unshuffled");
   command.entry = input.number(body, "entry", kEntryIdMax).value_or(0);
   command.from = input.number(body, "from", kEntryIdMax).value_or(0);
   command.before = input.number(body, "before", kEntryIdMax).value_or(0);
@@ -131,6 +144,9 @@ core::Result<SessionCommand> parse_command(const boost::json::object& body) {
   command.repeat = read_choice<core::Repeat>(input, body, "repeat", kRepeatNames);
   command.device = input.text(body, "device").value_or("");
   command.volume = static_cast<unsigned>(input.number(body, "volume", 100).value_or(0));
+  command.sleep.at =
+      input.time(core::JsonInput::member(body, "sleep_at_ms"), "sleep_at_ms").value_or(core::WallTime());
+  command.sleep.after_song = input.flag(body, "sleep_after_song").value_or(false);
   command.add_only = input.flag(body, "add_only").value_or(false);
   command.user = input.text(body, "user").value_or("");
   KADENZA_TRY_VOID(input.result());
@@ -147,6 +163,9 @@ void write_session(JsonWriter& json, const core::ListeningSession& session, std:
     write_text_or_null(json.begin_object().member("user", participant.user), "device", participant.device);
     json.member("chosen_by", participant.chosen_by).key("volume");
     participant.volume ? json.value(*participant.volume) : json.null();
+    if (participant.sleep.at != core::WallTime())
+      json.member("sleep_at_ms", participant.sleep.at.time_since_epoch().count());
+    if (participant.sleep.after_song) json.member("sleep_after_song", true);
     json.member("online", participant.online).end_object();
   }
   write_timeline(json.end_array().key("timeline"), session.timeline);
@@ -159,6 +178,11 @@ void write_session(JsonWriter& json, const core::ListeningSession& session, std:
       json.member("up_next", entry.up_next).end_object();
     }
     json.end_array();
+    if (session.unshuffled) {
+      json.key("unshuffled").begin_array();
+      for (const auto id : *session.unshuffled) json.value(id);
+      json.end_array();
+    }
   }
   json.end_object();
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -115,6 +116,47 @@ TEST_F(SessionCommands, RepeatWrapsAndSurvivesEdits) {
   apply({.action = kRemove, .entries = {id('x')}});
   apply({.action = kRepeat, .repeat = core::Repeat::kOne});
   EXPECT_EQ(playing_after(43s), "a3");
+}
+
+TEST_F(SessionCommands, ArrangeKeepsThePlaceAndWhatItDoesNotName) {
+  clock.elapsed += 14s;
+  apply({.action = kAdd}, "x");
+  apply({.action = kArrange, .entries = {id('b'), 77, id('c'), id('a')}, .up_next_entries = {id('c')}});
+  EXPECT_EQ(queue() + ' ' + playing(), "bxca b4");
+  apply({.action = kLoad}, "de");
+  EXPECT_EQ(queue(), "dxce");
+  apply({.action = kArrange, .entries = {id('d'), id('x')}});
+  apply({.action = kLoad}, "f");
+  EXPECT_EQ(queue(), "fc");
+}
+
+TEST_F(SessionCommands, TheOrderBeforeAShuffleBelongsToItsList) {
+  const std::vector order{id('a'), id('b'), id('c')};
+  const core::SessionCommand shuffle{
+      .action = kArrange, .entries = {id('a'), id('c'), id('b')}, .unshuffled = order};
+  const auto version = read_session(document).queue_version;
+  apply({.action = kArrange, .entries = order, .unshuffled = order});
+  EXPECT_EQ(read_session(document).unshuffled, order);
+  EXPECT_NE(read_session(document).queue_version, version);
+  apply({.action = kArrange, .entries = order});
+  EXPECT_FALSE(read_session(document).unshuffled);
+  concurrently([&] { apply({.action = kLoad}, "de"); }, [&] { apply(shuffle); });
+  EXPECT_FALSE(read_session(document).unshuffled);
+  apply({.action = kLoad, .id = 5, .unshuffled = {{6, 5}}}, "fg");
+  EXPECT_EQ(read_session(document).unshuffled, (std::vector{id('g'), id('f')}));
+}
+
+TEST_F(SessionCommands, EachUserHasASleepTimerThatFollowsTheSound) {
+  apply({.action = kOpen, .add_only = true});
+  apply({.action = kSleep, .sleep = {.after_song = true}});
+  apply({.action = kOutput, .device = "kitchen"});
+  const auto time = std::chrono::floor<std::chrono::milliseconds>(clock.wall_now() + 1h);
+  EXPECT_FALSE(error_of("bea", {.action = kSleep, .sleep = {.at = time}}));
+  EXPECT_TRUE(read_session(document).host.sleep.after_song);
+  EXPECT_EQ(read_session(document).guests.at(0).sleep.at, time);
+  apply({.action = kEnd});
+  apply({.action = kRelease, .device = "kitchen"});
+  EXPECT_FALSE(read_session(document).host.sleep.after_song);
 }
 
 TEST_F(SessionCommands, TheCurrentSongPlaysOnWhenTheQueueChangesBeforeIt) {
