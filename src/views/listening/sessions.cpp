@@ -102,8 +102,10 @@ Reply get_listening(Environment& environment, Request& request) {
 
 Reply post_command(Environment& environment, Request& request) {
   static constexpr auto kMembers = std::to_array<std::string_view>(
-      {"action", "id", "at_ms", "songs", "index", "up_next", "place", "entries", "entry", "from", "before",
-       "position_ms", "paused", "repeat", "device", "volume", "add_only", "user"});
+      {"action",          "id",     "at_ms",    "songs",  "index",           "up_next",    "place",
+       "entries",         "entry",  "from",     "before", "position_ms",     "paused",     "repeat",
+       "device",          "volume", "add_only", "user",   "up_next_entries", "unshuffled", "sleep_at_ms",
+       "sleep_after_song"});
   KADENZA_CO_TRY(const auto queue_version, hash_parameter(request, "queue_version"));
   KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
   KADENZA_CO_TRY(auto command, parse_command(body.object));
