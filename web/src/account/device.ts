@@ -25,3 +25,18 @@ export function deviceName(userAgent: string): string {
   const [browser, system] = [find(browsers), find(systems)];
   return browser && system ? `${browser} (${system})` : userAgent;
 }
+
+const nameKey = 'kadenza.device.name';
+const nameBytesMax = 64;
+
+/** What this browser is called on the user's other devices. */
+export function ownName(): string {
+  const name = localStorage.getItem(nameKey) || deviceName(navigator.userAgent);
+  return name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(nameBytesMax)).read);
+}
+
+/** An empty name restores the browser's. Returns the name in use. */
+export function rename(name: string): string {
+  localStorage.setItem(nameKey, name.replace(/\p{Cc}/gu, ' ').trim());
+  return ownName();
+}

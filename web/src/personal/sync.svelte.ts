@@ -2,7 +2,8 @@
 // Keeps the server and this browser in step on what the listener plays.
 import { untrack } from 'svelte';
 
-import { deviceName } from '../account/device';
+import { ownName } from '../account/device';
+import { access } from '../api/client';
 import { reportPlaying, reportStopped, savedQueue, saveQueue, type SavedQueue } from '../api/personal';
 import { connection } from '../library/connection.svelte';
 import { startDownloadSync } from '../library/download_sync.svelte';
@@ -25,7 +26,7 @@ const dismissedKey = 'kadenza.queue.dismissed';
 /** Names this browser in the saved queue: "Firefox (Android) #k3f9". */
 function client(): string {
   if (!localStorage.getItem(deviceKey)) localStorage.setItem(deviceKey, Math.random().toString(36).slice(2, 6));
-  return `${deviceName(navigator.userAgent).slice(0, 40)} #${localStorage.getItem(deviceKey)}`;
+  return `${ownName()} #${localStorage.getItem(deviceKey)}`;
 }
 
 let elsewhere = $state.raw<SavedQueue | null>(null);
@@ -45,13 +46,17 @@ async function readQueue(): Promise<void> {
   elsewhere = offer && !player.playing ? queue : null;
 }
 
-function writeQueue(): void {
+/** With `closing`, the request outlives the page. */
+function writeQueue(closing = false): void {
   const { queue, timeS } = player.own;
   const { entries, index } = queue;
   if (index < 0) return;
   const from = Math.max(0, Math.min(index - songsMax / 10, entries.length - songsMax));
   const songs = entries.slice(from, from + songsMax).map(({ song }) => song.id);
-  saveQueue({ songs, current: index - from, position_ms: Math.round(timeS * 1000), client: client() }).catch(() => {});
+  const saved = { songs, current: index - from, position_ms: Math.round(timeS * 1000), client: client() };
+  const headers = { Authorization: `Bearer ${access.token}`, 'Content-Type': 'application/json' };
+  const init = { method: 'PUT', headers, body: JSON.stringify(saved), keepalive: true };
+  (closing && !connection.offlineMode ? fetch('api/v1/me/queue', init) : saveQueue(saved)).catch(() => {});
 }
 
 /** A session that is rejoined sets the restored queue aside, so the queue comes first. */
@@ -123,13 +128,22 @@ export function startSync(user: string): void {
       wasPlaying = true;
       elsewhere = null;
       const [soon, regularly] = [setTimeout(writeQueue, saveDelayMs), setInterval(writeQueue, saveEveryMs)];
+      // A phone may close a hidden page without an event.
+      const closing = () => document.hidden && writeQueue(true);
+      document.addEventListener('visibilitychange', closing);
       return () => {
+        document.removeEventListener('visibilitychange', closing);
         clearTimeout(soon);
         clearInterval(regularly);
       };
     }
     if (wasPlaying) untrack(writeQueue);
     wasPlaying = false;
+  });
+  const playsElsewhere = $derived(live.parts?.playsElsewhere());
+  $effect(() => {
+    // A device saves its queue as it stops.
+    if (playsElsewhere) return () => setTimeout(() => void (session.current && readQueue()), saveDelayMs);
   });
   $effect(() => {
     document.addEventListener('visibilitychange', refresh);

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Media keys, lock screens and notifications (the Media Session standard).
 import { coverUrl } from '../api/client';
-import type { Player } from './player.svelte';
+import type { Song } from '../api/types';
+import { isWebKit } from './transcoding';
 
 const session = globalThis.navigator?.mediaSession as MediaSession | undefined;
 const skipS = 10;
 
-export function connect(player: Pick<Player, 'play' | 'pause' | 'stop'> & Partial<Pick<Player, 'next' | 'previous' | 'seek' | 'timeS' | 'pauseByMediaKey'>>): void {
+type Keys = Record<'play' | 'pause' | 'stop', () => void> &
+  Partial<Record<'next' | 'previous' | 'pauseByMediaKey', () => void> & { seek(seconds: number): void; timeS: number }>;
+
+export function connect(player: Keys): void {
   const on = (action: MediaSessionAction, handler?: MediaSessionActionHandler) => {
     try {
       session?.setActionHandler(action, handler ?? null);
@@ -21,6 +25,8 @@ export function connect(player: Pick<Player, 'play' | 'pause' | 'stop'> & Partia
   on('previoustrack', player.previous?.bind(player));
   const seek = player.seek?.bind(player);
   on('seekto', seek && (({ seekTime }) => seek(seekTime ?? 0)));
+  // On an iPhone's lock screen, these two would replace Next and Previous.
+  if (isWebKit()) return;
   on('seekbackward', seek && (({ seekOffset }) => seek(player.timeS! - (seekOffset ?? skipS))));
   on('seekforward', seek && (({ seekOffset }) => seek(player.timeS! + (seekOffset ?? skipS))));
 }
@@ -30,7 +36,7 @@ export function showStation(title: string): void {
   session?.setPositionState?.();
 }
 
-export function showSong({ song }: Pick<Player, 'song'>): void {
+export function showSong({ song }: { song: Song | null }): void {
   if (!session || !song) return;
   const { title, artist, album } = song;
   const artwork = song.cover_hash
@@ -43,11 +49,11 @@ export function showNothing(): void {
   if (session) [session.metadata, session.playbackState] = [null, 'none'];
 }
 
-export function showState({ playing }: Pick<Player, 'playing'>): void {
+export function showState({ playing }: { playing: boolean }): void {
   if (session) session.playbackState = playing ? 'playing' : 'paused';
 }
 
-export function showPosition({ durationS, timeS }: Pick<Player, 'durationS' | 'timeS'>): void {
+export function showPosition({ durationS, timeS }: { durationS: number; timeS: number }): void {
   if (session && durationS > 0)
     session.setPositionState?.({ duration: durationS, position: Math.min(timeS, durationS), playbackRate: 1 });
 }

@@ -11,16 +11,15 @@ import { Playback, type Source, type Trouble } from './playback.svelte';
 import * as queues from './queue';
 import type { Failure } from './recovery';
 import { SavedQueue, type Saved } from './saved_queue';
-import type { Shared } from './shared';
+import type { Shared, Sleep } from './shared';
 
 const saveMs = 5_000;
 const radioSkipsMax = 30;
 
-export type Sleep = { kind: 'off' } | { kind: 'end' } | { kind: 'at'; time: number };
-
 /**
  * The listener's commands, and the queue that they change. One for the page. `Playback` makes the sound, and its
- * events never pass through the public commands. While a listening session is followed, the commands go to it.
+ * events never pass through the public commands. Every edit is a function of queue.ts. Its result is stored here, or in
+ * the listening session that is followed.
  */
 export class Player {
   shared = $state.raw<Shared | null>(null);
@@ -45,7 +44,7 @@ export class Player {
     skipToDownload: () => this.#skipToDownload(),
   };
   readonly playback: Playback = new Playback(this.#source);
-  readonly #continuation = new Continuation(() => this.#queue, (queue) => this.#replaceQueue(queue));
+  readonly continuation = new Continuation(() => this.queue, (queue) => (this.shared ? this.shared.extend(queue) : this.#replaceQueue(queue)));
   /** Songs that have failed in a row. */
   #skipped = 0;
   #savedAt = 0;
@@ -63,6 +62,7 @@ export class Player {
   constructor() {
     media.connect(this);
     addEventListener('pagehide', () => this.#save());
+    addEventListener('storage', () => void this.catchUp());
     this.#tabs.onmessage = () => {
       this.#superseded = true;
       this.#awaitsMore = false;
@@ -80,7 +80,7 @@ export class Player {
   /** Takes the queue that another tab has saved since, unless this one plays. */
   async catchUp(): Promise<void> {
     const store = this.#saved;
-    if (this.playing || !store?.isOutdated) return;
+    if (this.shared || this.playing || !store?.isOutdated) return;
     const saved = await store.load();
     if (!saved || store !== this.#saved || this.shared || this.playing) return;
     this.#superseded = true;
@@ -122,6 +122,7 @@ export class Player {
     const { queue, timeS } = this.own;
     const playsOn = this.shared.own !== null && this.playback.playing;
     if (!playsOn) this.playback.stop();
+    if (!this.shared.sounds) this.sleep = { kind: 'off' };
     this.shared = null;
     this.playback.source = this.#source;
     this.playback.timeS = timeS;
@@ -144,7 +145,11 @@ export class Player {
     return this.playback.playing && !this.shared?.blocked;
   }
   get ranOut(): boolean {
-    return this.#awaitsMore;
+    return this.shared?.ranOut ?? this.#awaitsMore;
+  }
+  /** Whether choosing music adds it to a friend's session instead of playing it. */
+  get onlyAdds(): boolean {
+    return this.shared?.isHost === false;
   }
   get mayControl(): boolean {
     return this.shared?.mayControl ?? true;
@@ -213,27 +218,16 @@ export class Player {
 
   /** `index` is the song that was picked, if any. `rest` continues the list after these songs. */
   playSongs(songs: Song[], index?: number, atS = 0, rest: queues.Rest | null = null): void {
-    if (songs.length === 0) return;
-    this.#choices += 1;
-    this.shared?.leaveIfUnused();
-    const queue = queues.playAll(this.#outgoing, songs, index ?? 0, Math.random, rest);
-    const picked = index === undefined ? undefined : songs[index];
-    if (this.shared) return this.shared.choose(queue, atS, picked, () => this.playSongs(songs, index, atS, rest));
-    this.#setQueue(queue);
-    this.playback.begin(atS);
-    this.#picked = true;
+    this.#choose(index === undefined ? songs : songs.slice(index, index + 1), () => {
+      this.#commit(queues.playAll(this.#outgoing, songs, index ?? 0, Math.random, rest), atS);
+      this.#picked = true;
+    });
   }
 
   playShuffled(songs: Song[], rest: queues.Rest | null = null): void {
-    if (songs.length === 0) return;
-    this.#choices += 1;
-    this.shared?.leaveIfUnused();
-    const plain = { ...this.#outgoing, unshuffled: null };
-    const first = Math.floor(Math.random() * songs.length);
-    const queue = queues.shuffle(queues.playAll(plain, songs, first, Math.random, rest), Math.random);
-    if (this.shared) return this.shared.choose(queue, 0, undefined, () => this.playShuffled(songs, rest));
-    this.#setQueue(queue);
-    this.playback.begin(0);
+    const from = (queue: queues.Queue): queues.Queue =>
+      queues.playAll({ ...queue, unshuffled: [] }, songs, Math.floor(Math.random() * songs.length), Math.random, rest);
+    this.#choose(this.onlyAdds ? queues.shuffled(songs, Math.random) : songs, () => this.#commit(from(this.#outgoing), 0));
   }
 
   /** Call within the listener's gesture: WebKit allows sound only to elements that were made during one. */
@@ -252,74 +246,67 @@ export class Player {
     this.playback.unlock();
     const songs = await loading;
     if (choice !== this.#choices) return;
-    this.shared?.leaveIfUnused();
-    if (this.shared) return this.shared.playRadio(seed, songs);
-    const starts = !this.playing && this.song?.id !== seed.id;
-    const queue = starts ? queues.playAll(this.#outgoing, songs.slice(0, 1), 0, Math.random) : this.queue;
-    this.#setQueue(queues.startRadio(queue, seed, songs.slice(starts ? 1 : 0)));
-    if (starts) this.playback.begin(0);
+    this.#choose(songs, () => {
+      const starts = !this.playing && this.song?.id !== seed.id;
+      const queue = starts ? queues.playAll(this.#outgoing, songs.slice(0, 1), 0, Math.random) : this.queue;
+      this.#commit(queues.startRadio(queue, seed, songs.slice(starts ? 1 : 0)), starts ? 0 : undefined);
+    });
   }
 
   /** Appends the next page of a long list. */
   loadMore(): Promise<void> {
-    return this.shared ? Promise.resolve() : this.#continuation.loadPage();
+    return this.continuation.loadPage();
   }
 
   playEntry(key: number): void {
     if (this.#indexOf(key) < 0) return;
     this.#choices += 1;
-    if (this.shared) return this.shared.playEntry(key);
-    this.#setQueue(queues.pick(this.queue, key));
-    this.playback.begin(0);
+    this.#edit((queue) => queues.pick(queue, key), 0);
     this.#picked = true;
   }
 
   /** To Up next. */
   add(songs: Song[], where: 'next' | 'last'): void {
-    if (this.shared) return this.shared.add(songs, where);
-    this.#setQueue(queues.add(this.queue, songs, where));
+    this.#edit((queue) => queues.add(queue, songs, where));
   }
 
   /** To the end of the list. */
   append(songs: Song[]): void {
-    if (this.shared) return this.shared.append(songs);
-    this.#setQueue(queues.append(this.queue, songs));
+    if (!this.onlyAdds) this.#edit((queue) => queues.append(queue, songs));
   }
 
   remove(key: number): void {
-    if (this.shared) return this.shared.remove(key);
-    const current = this.entry?.key === key;
-    this.#setQueue(queues.remove(this.queue, key));
-    if (!current) return;
-    if (this.entry && this.playing) this.playback.begin(0);
-    else this.stop();
+    this.#act(() => {
+      const [current, follows] = [this.entry?.key === key, this.queue.repeat === 'all' || queues.upcoming(this.queue) > 0];
+      this.#commit(queues.remove(this.queue, key));
+      // A session's timeline moves on by itself.
+      if (!current || this.shared) return;
+      if (follows && this.entry && this.playing) this.playback.begin(0);
+      else this.stop();
+    });
   }
 
   /** Shows a song's edited tags. Replaced audio plays from the song's next start. */
   update(song: Song): void {
     if (this.shared) return this.shared.update(song);
-    this.#setQueue({ ...this.queue, entries: this.queue.entries.map((entry) => (entry.song.id === song.id ? { ...entry, song } : entry)) });
+    this.#edit((queue) => ({ ...queue, entries: queue.entries.map((entry) => (entry.song.id === song.id ? { ...entry, song } : entry)) }));
     media.showSong(this);
   }
 
   move(from: number, to: number): void {
-    if (this.shared) return this.shared.move(from, to);
-    this.#setQueue(queues.move(this.queue, from, to));
+    this.#edit((queue) => queues.move(queue, from, to));
   }
 
   clear(): void {
-    if (this.shared) return this.shared.clear();
-    this.#setQueue(queues.clear(this.queue));
+    this.#edit(queues.clear);
   }
 
   toggleShuffle(): void {
-    if (this.shared) return this.shared.shuffle();
-    this.#setQueue(this.queue.unshuffled ? queues.unshuffle(this.queue) : queues.shuffle(this.queue, Math.random));
+    this.#edit(queues.toggleShuffle);
   }
 
   cycleRepeat(): void {
-    if (this.shared) return this.shared.cycleRepeat();
-    this.#setQueue({ ...(this.queue.radio ? this.queue : queues.withoutRadio(this.queue)), repeat: queues.nextRepeat[this.queue.repeat] });
+    this.#edit((queue) => ({ ...(queue.radio ? queue : queues.withoutRadio(queue)), repeat: queues.nextRepeat[queue.repeat] }));
   }
 
   toggle(): void {
@@ -358,32 +345,38 @@ export class Player {
   }
 
   seek(seconds: number): void {
-    if (this.shared) return this.shared.seek(seconds);
-    this.used = true;
-    this.playback.seek(seconds);
+    this.#act(() => (this.shared ?? this.playback).seek(seconds));
   }
 
   next(): void {
-    if (this.shared) return this.shared.next();
-    this.used = true;
-    const index = this.#afterSkip(this.queue);
-    if (index === null) void this.#runOut();
-    else if (this.#isAvailable(this.queue.entries[index]) || !kept.has(this.song!.id)) this.#jump(index);
-    else toast(t('queue.no_downloads'));
+    this.#act(() => {
+      const index = this.#afterSkip(this.queue);
+      if (index === null) void this.#runOut();
+      else if (this.#isAvailable(this.queue.entries[index]) || !kept.has(this.song!.id)) this.#jump(index);
+      else toast(t('queue.no_downloads'));
+    });
   }
 
   /** To the beginning of the song, or to the one before when it has just begun. */
   previous(): void {
-    if (this.shared) return this.shared.previous();
-    this.used = true;
-    if (this.timeS > queues.backToStartS) this.seek(0);
-    else if (connection.reachable || !this.song || kept.songs.length === 0) this.#jump(queues.beforeSkip(this.queue));
-    else this.#jump(queues.nearest(this.queue, -1, (entry) => this.#isAvailable(entry)) ?? this.queue.index);
+    this.#act(() => {
+      if (this.timeS > queues.backToStartS) (this.shared ?? this.playback).seek(0);
+      else if (connection.reachable || !this.song || kept.songs.length === 0) this.#jump(queues.beforeSkip(this.queue));
+      else this.#jump(queues.nearest(this.queue, -1, (entry) => this.#isAvailable(entry)) ?? this.queue.index);
+    });
   }
 
   setSleep(sleep: Sleep): void {
     this.sleep = sleep;
-    this.#setQueue(this.#queue);
+    this.shared?.setSleep(sleep);
+    this.playback.replan();
+  }
+
+  /** Call at the end of a song. Turns off a timer that stops there. */
+  fallsAsleep(): boolean {
+    if (this.sleep.kind !== 'end') return false;
+    this.setSleep({ kind: 'off' });
+    return true;
   }
 
   setLevelling(on: boolean): void {
@@ -394,24 +387,43 @@ export class Player {
   setAutoplay(on: boolean): void {
     preferences.autoplay = on;
     if (this.shared) return;
-    if (on) void this.#continuation.refill();
-    else if (!this.queue.radio) this.#setQueue(queues.withoutRadio(this.queue));
+    if (on) void this.continuation.refill();
+    else if (!this.queue.radio) this.#edit(queues.withoutRadio);
   }
 
   // ---- the order of play
 
   /** The queue that another list replaces. A song added to an empty queue is current, but belongs to Up next until it plays. */
   get #outgoing(): queues.Queue {
-    // A session keeps its Up next by itself.
-    if (this.shared) return { ...this.queue, entries: [], index: -1 };
-    const unheard = this.queue.index === 0 && !this.playing && this.timeS === 0 && !this.#awaitsMore;
+    const unheard = this.queue.index === 0 && !this.playing && this.timeS === 0 && !this.ranOut;
     return unheard ? { ...this.queue, index: -1 } : this.queue;
   }
 
-  #setQueue(queue: queues.Queue): void {
-    this.#superseded = false;
+  /** Starts other music. A guest asks for `songs` instead. */
+  #choose(songs: Song[], start: () => void): void {
+    if (songs.length === 0) return;
+    this.#choices += 1;
+    this.shared?.leaveIfUnused();
+    if (this.onlyAdds) this.shared!.suggest(songs);
+    else this.#act(start);
+  }
+
+  #act(command: () => void): void {
+    if (this.shared) return this.shared.act(command);
     this.used = true;
+    command();
+  }
+
+  #edit(change: (queue: queues.Queue) => queues.Queue, atS?: number): void {
+    this.#act(() => this.#commit(change(this.queue), atS));
+  }
+
+  /** With `atS`, the current entry starts there. */
+  #commit(queue: queues.Queue, atS?: number): void {
+    if (this.shared) return this.shared.commit(queue, atS);
+    this.#superseded = false;
     this.#replaceQueue(queue);
+    if (atS !== undefined) this.playback.begin(atS);
   }
 
   #replaceQueue(queue: queues.Queue): void {
@@ -446,15 +458,14 @@ export class Player {
   }
 
   #jump(index: number): void {
-    this.#superseded = false;
-    this.#replaceQueue(queues.step(this.queue, index));
-    this.playback.begin(0);
+    this.#commit(queues.step(this.queue, index), 0);
   }
 
   async #runOut(): Promise<void> {
+    if (this.shared) return this.#commit({ ...this.queue, index: this.queue.entries.length }, 0);
     this.playback.stop();
     this.#awaitsMore = true;
-    await this.#continuation.refill();
+    await this.continuation.refill();
     const index = this.#afterSkip(this.queue);
     if (this.#awaitsMore && index !== null) this.#jump(index);
   }
@@ -472,22 +483,20 @@ export class Player {
     if (index >= 0 && index !== this.queue.index) this.#queue = queues.step(this.queue, index);
     this.#picked = false;
     this.#save();
-    void this.#continuation.refill();
+    void this.continuation.refill();
   }
 
   onTick(): void {
     if (this.sleep.kind === 'at' && Date.now() >= this.sleep.time) {
       this.sleep = { kind: 'off' };
-      if (this.shared) this.shared.pauseHere();
-      else this.playback.pause();
+      this.pauseHere();
     }
     if (performance.now() - this.#savedAt > saveMs && (this.audible || (this.playing && this.shared?.own))) this.#save();
   }
 
   #ended(): void {
-    if (this.sleep.kind === 'end') {
-      this.sleep = { kind: 'off' };
-      this.#setQueue(queues.step(this.queue, this.#afterSkip(this.queue) ?? this.queue.index));
+    if (this.fallsAsleep()) {
+      this.#edit((queue) => queues.step(queue, this.#afterSkip(queue) ?? queue.index));
       return this.playback.stop();
     }
     const index = this.#following(this.queue);

@@ -64,7 +64,7 @@ export function inAlbum(entries: Entry[], key: number | null): boolean {
   return !!album && (album === before || album === after);
 }
 
-function shuffled<T>(items: readonly T[], random: Random): T[] {
+export function shuffled<T>(items: readonly T[], random: Random): T[] {
   const result = [...items];
   for (let i = result.length - 1; i > 0; i -= 1) {
     const j = Math.floor(random() * (i + 1));
@@ -81,7 +81,7 @@ function entriesFor(queue: Queue, songs: Song[], origin?: Entry['origin']): Entr
   return songs.map((song, index) => ({ key: queue.nextKey + index, song, origin }));
 }
 
-const keysOf = (entries: Entry[]): number[] => entries.map(({ key }) => key);
+export const keysOf = (entries: Entry[]): number[] => entries.map(({ key }) => key);
 
 const pending = (queue: Queue, origin: Entry['origin']): Entry[] => queue.entries.slice(queue.index + 1).filter((entry) => entry.origin === origin);
 
@@ -187,7 +187,8 @@ export function remove(queue: Queue, key: number): Queue {
   const at = queue.entries.findIndex((entry) => entry.key === key);
   if (at < 0) return queue;
   const entries = spliced(queue.entries, at, 1);
-  const index = at < queue.index ? queue.index - 1 : Math.min(queue.index, entries.length - 1);
+  const follower = queue.index === entries.length && queue.repeat === 'all' ? 0 : queue.index;
+  const index = at < queue.index ? queue.index - 1 : Math.min(follower, entries.length - 1);
   return { ...queue, entries, index, unshuffled: queue.unshuffled?.filter((one) => one !== key) ?? null };
 }
 
@@ -224,9 +225,13 @@ export function shuffle(queue: Queue, random: Random): Queue {
 export function unshuffle(queue: Queue): Queue {
   if (!queue.unshuffled) return queue;
   const order = new Map(queue.unshuffled.map((key, index) => [key, index]));
-  const list = listOf(queue).sort((a, b) => (order.get(a.key) ?? 0) - (order.get(b.key) ?? 0));
+  // What was added on another device stays behind its predecessor.
+  queue.entries.forEach(({ key }, at) => order.has(key) || order.set(key, order.get(queue.entries[at - 1]?.key) ?? -1));
+  const list = listOf(queue).sort((a, b) => order.get(a.key)! - order.get(b.key)!);
   return { ...arranged(queue, list, currentEntry(queue)?.key), unshuffled: null };
 }
+
+export const toggleShuffle = (queue: Queue): Queue => (queue.unshuffled ? unshuffle(queue) : shuffle(queue, Math.random));
 
 /** Where the queue goes when a song ends by itself; null: it stops. */
 export function following(queue: Queue): number | null {
@@ -235,7 +240,7 @@ export function following(queue: Queue): number | null {
 }
 
 /** Where "next" goes. */
-export function afterSkip(queue: Queue): number | null {
+export function afterSkip(queue: Pick<Queue, 'entries' | 'index' | 'repeat'>): number | null {
   if (queue.index + 1 < queue.entries.length) return queue.index + 1;
   return queue.repeat !== 'off' && queue.entries.length > 0 ? 0 : null;
 }

@@ -1,20 +1,25 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import type { DerivedFacts, Song } from '../api/types';
 import type { Source } from './playback.svelte';
-import type { Entry, Queue, RadioSeed } from './queue';
+import type { Entry, Queue } from './queue';
 import type { Saved } from './saved_queue';
 
-/** A listening session as the player sees it. While one is followed, it replaces the queue and takes the commands. */
+export type Sleep = { kind: 'off' } | { kind: 'end' } | { kind: 'at'; time: number };
+
+/** A listening session as the player sees it. While one is followed, it stores the queue. It has no rules for editing it. */
 export interface Shared {
   readonly source: Source;
   readonly queue: Queue;
   readonly playing: boolean;
+  readonly ranOut: boolean;
   readonly timeS: number;
   readonly facts: DerivedFacts | null;
   /** Whether this tab is the user's output. Otherwise it is a remote control. */
   readonly sounds: boolean;
   readonly blocked: boolean;
   readonly isHost: boolean;
+  /** False for a guest who only adds songs. */
+  readonly listens: boolean;
   readonly mayControl: boolean;
   /** The volume of the user's output, if that is another device or tab. */
   readonly remoteVolume: number | null;
@@ -25,26 +30,22 @@ export interface Shared {
 
   /** Call before choosing new music. Leaves a session that this device has no more use for. */
   leaveIfUnused(): void;
-  /** `picked` is the one song that was tapped, if not the whole list. `locally` runs if the device goes on alone. */
-  choose(queue: Queue, atS: number, picked?: Song, locally?: () => void): void;
-  playRadio(seed: RadioSeed, songs: Song[]): Promise<void>;
-  playEntry(key: number): void;
-  add(songs: Song[], where: 'next' | 'last'): void;
-  append(songs: Song[]): void;
+  /** Runs a listener's command, after rewinding what ran by unheard. */
+  act(command: () => void): void;
+  /** Stores an edit of `queue`. With `atS`, its current entry starts there. */
+  commit(queue: Queue, atS?: number): void;
+  /** Stores `queue` with the songs that continue it. */
+  extend(queue: Queue): void;
+  /** A guest's choice joins Up next instead of replacing everybody's queue. */
+  suggest(songs: Song[]): void;
   mayRemove(key: number): boolean;
-  remove(key: number): void;
   update(song: Song): void;
-  move(from: number, to: number): void;
-  clear(): void;
-  shuffle(): void;
-  cycleRepeat(): void;
+  setSleep(sleep: Sleep): void;
   play(): void;
   pause(): void;
   pauseByMediaKey(): void;
   pauseHere(): void;
   seek(seconds: number): void;
-  next(): void;
-  previous(): void;
   setVolume(volume: number): void;
   toggleRemoteMute(): void;
 }

@@ -3,6 +3,7 @@
   import LoaderCircle from '@lucide/svelte/icons/loader-circle';
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
+  import Plus from '@lucide/svelte/icons/plus';
   import Repeat from '@lucide/svelte/icons/repeat';
   import RepeatOne from '@lucide/svelte/icons/repeat-1';
   import Shuffle from '@lucide/svelte/icons/shuffle';
@@ -19,11 +20,15 @@
     disabled={!player.mayControl} onclick={() => player.toggleShuffle()}><Shuffle size={19} /></button>
   <button class="icon back" aria-label={t('player.previous')} title={t('player.previous')} disabled={!player.mayControl} onclick={() => player.previous()}>
     <SkipBack size={22} fill="currentColor" /></button>
-  <button class="play" aria-label={t(player.playing ? 'player.pause' : 'player.play')} onclick={() => player.toggle()}>
-    {#if player.playing && player.waiting}<LoaderCircle class="spin" size={24} />
-    {:else if player.playing}<Pause size={24} fill="currentColor" strokeWidth={1} />
-    {:else}<Play class="nudge" size={24} fill="currentColor" />{/if}
-  </button>
+  {#if !player.mayControl && !player.shared?.listens}
+    <a class="play" href="search" aria-label={t('together.add')} title={t('together.add')}><Plus size={24} /></a>
+  {:else}
+    <button class="play" aria-label={t(player.playing ? 'player.pause' : 'player.play')} onclick={() => player.toggle()}>
+      {#if player.playing && player.waiting}<LoaderCircle class="spin" size={24} />
+      {:else if player.playing}<Pause size={24} fill="currentColor" strokeWidth={1} />
+      {:else}<Play class="nudge" size={24} fill="currentColor" />{/if}
+    </button>
+  {/if}
   <button class="icon" aria-label={t('player.next')} title={t('player.next')} disabled={!player.mayControl} onclick={() => player.next()}>
     <SkipForward size={22} fill="currentColor" /></button>
   <button class="icon extra" class:on={player.queue.repeat !== 'off'} aria-label={t(`player.repeat.${player.queue.repeat}`)}

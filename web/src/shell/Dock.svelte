@@ -50,11 +50,12 @@
     <span class="figures small">{clock(player.durationS)}</span>
   </div>
   <div class="more">
-    {#if !access.share}<Favorite kind="songs" id={song.id} />{#if player.shared?.sounds !== false}<SleepMenu />{/if}{/if}
+    {#if !access.share}<Favorite kind="songs" id={song.id} />{#if player.shared?.listens !== false}<SleepMenu />{/if}{/if}
     <Volume />
     {#if onqueue}<button class="icon" aria-label={t('queue.label')} title={t('queue.label')} aria-pressed={queueShown} onclick={onqueue}><ListMusic size={20} /></button>
     {:else}<button class="icon" aria-label={t('player.open')} title={t('player.open')} onclick={onopen}><ChevronUp size={22} /></button>{/if}
   </div>
+  {#if live.parts}<live.parts.SoundBar />{/if}
 </section>
 
 <style>
@@ -65,7 +66,7 @@
     display: grid;
     grid-template-columns: minmax(180px, 260px) auto minmax(0, 1fr) auto;
     align-items: center;
-    gap: 22px;
+    gap: 4px 22px;
     min-height: 80px;
     padding: 12px 16px 12px 12px;
     border-radius: 20px;

@@ -49,7 +49,7 @@
   <header>
     <button class="icon" aria-label={t('player.close')} onclick={() => dialog.close()}><ChevronDown size={26} /></button>
     <span class="muted cut">{song.album}</span>
-    <div class="tools">{#if live.parts}<live.parts.DevicesButton />{/if}{#if !access.share}<Favorite kind="songs" id={song.id} />{#if player.shared?.sounds !== false}<SleepMenu />{/if}<SongMenu {song} />{/if}</div>
+    <div class="tools">{#if live.parts}<live.parts.DevicesButton />{/if}{#if !access.share}<Favorite kind="songs" id={song.id} />{#if player.shared?.listens !== false}<SleepMenu />{/if}<SongMenu {song} />{/if}</div>
   </header>
   <div class="stage">
     <div class="now">

@@ -3,6 +3,7 @@
 <script lang="ts">
   import Monitor from '@lucide/svelte/icons/monitor';
   import Phone from '@lucide/svelte/icons/smartphone';
+  import { rename } from '../account/device';
   import { t } from '../i18n/index.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Action from './Action.svelte';
@@ -79,5 +80,13 @@
   {#if others.length === 0}<p class="muted">
       {t(together.presence.connected ? 'devices.none' : 'devices.disconnected')}
     </p>{/if}
+  <label class="field"
+    >{t('devices.name')}<input
+      class="input"
+      value={together.presence.name}
+      maxlength="40"
+      onchange={({ currentTarget: field }) => (field.value = together.presence.name = rename(field.value))}
+    /></label
+  >
   <Friends {together} />
 </Dialog>

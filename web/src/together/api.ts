@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { access, request, withQuery } from '../api/client';
+import { access, request, withQuery, type ApiError } from '../api/client';
 import type { Schemas, Song } from '../api/types';
 
 export type SessionEntry = Schemas['SessionEntry'];
@@ -21,16 +21,22 @@ export const newId = (): number => 1 + Math.floor(Math.random() * 2 ** 51);
 const pathOf = (host: string): string => `/listening/${encodeURIComponent(host)}`;
 const authorization = (): HeadersInit => ({ Authorization: `Bearer ${access.token}` });
 
-const withEntries = (session: Schemas['ListeningSession'], known?: Session | null): Session => ({
-  ...session,
-  entries: session.entries ?? known?.entries ?? [],
-});
+function withEntries(session: Schemas['ListeningSession'], known?: Session | null): Session {
+  const { entries = [], unshuffled } = session.entries ? session : (known ?? session);
+  return { ...session, entries, unshuffled };
+}
 
 export const readSession = (host: string): Promise<Session> => request('GET', pathOf(host));
 
 export async function sendCommand(host: string, command: Command, known?: Session): Promise<Session> {
   const path = withQuery(`${pathOf(host)}/commands`, { queue_version: known?.queue_version });
-  return withEntries(await request('POST', path, { id: newId(), ...command }), known);
+  try {
+    return withEntries(await request('POST', path, { id: newId(), ...command }), known);
+  } catch (error) {
+    // An older node takes a shuffled queue only without its former order.
+    if (command.action !== 'load' || !command.unshuffled || (error as ApiError).status !== 400) throw error;
+    return sendCommand(host, { ...command, unshuffled: undefined }, known);
+  }
 }
 
 export const lookUpSongs = async (songs: string[]): Promise<Song[]> =>

@@ -2,27 +2,30 @@
 // A session holds only part of a long local queue. The device that loaded it keeps the remainder. Pure.
 import { upNext, type Entry, type Queue } from '../player/queue';
 import { entriesMax, type Command, type Session, type SessionEntry } from './api';
-import type { Schedule } from './timeline';
 
 /** Leaves room for what people add. */
-const loadedMax = entriesMax - 100;
+export const loadedMax = entriesMax - 100;
 const playedKept = 100;
-const batch = 200;
 
 type Settings = Pick<Queue, 'rest' | 'radio' | 'unshuffled' | 'nextKey'>;
 
 export interface Backlog extends Settings {
   before: Entry[];
   after: Entry[];
-  /** The local entries that were sent, by their ids in the session. They keep their keys, so the decks play on. */
+  /** The local entries, by their ids in the session. They keep their keys, so the decks play on. */
   sent: ReadonlyMap<number, Entry>;
 }
 
 export const songIds = (entries: Entry[]): string[] => entries.map(({ song }) => song.id);
 
-const settingsOf = ({ rest, radio, unshuffled, nextKey }: Queue): Settings => ({ rest, radio, unshuffled, nextKey });
+export const settingsOf = ({ rest, radio, unshuffled, nextKey }: Settings): Settings => ({
+  rest,
+  radio,
+  unshuffled,
+  nextKey,
+});
 
-const firstLoaded = ({ entries, index }: Queue): number =>
+export const firstLoaded = ({ entries, index }: Queue): number =>
   Math.max(0, Math.min(index - playedKept, entries.length - loadedMax));
 
 /** The command `id` that loads a queue into a session, and what is left over. */
@@ -33,8 +36,10 @@ export function split(queue: Queue, atS: number, id: number): { command: Command
   const up_next = upNext({ ...queue, entries, index }).length;
   const position_ms = Math.round(atS * 1000);
   const [before, after] = [queue.entries.slice(0, from), queue.entries.slice(from + loadedMax)];
+  const ids = new Map(entries.map(({ key }, at) => [key, id + at]));
+  const [songs, unshuffled] = [songIds(entries), queue.unshuffled?.flatMap((key) => ids.get(key) ?? [])];
   return {
-    command: { action: 'load', id, songs: songIds(entries), index, up_next, position_ms, repeat: queue.repeat },
+    command: { action: 'load', id, songs, index, up_next, position_ms, repeat: queue.repeat, unshuffled },
     backlog: { ...settingsOf(queue), before, after, sent: new Map(entries.map((entry, at) => [id + at, entry])) },
   };
 }
@@ -83,34 +88,6 @@ export function recover(queue: Queue, entries: SessionEntry[]): Backlog {
   return isPart || sent.size === queue.entries.length ? backlog : emptied(backlog);
 }
 
-/**
- * The commands that append the next songs of the backlog, the last with this `id`. Played entries make room and join
- * the backlog, from where they come round again on repeat. `listed` are the entries of `session` as the player has them.
- * The songs stay in `after` until the session has them.
- */
-export function feed(
-  backlog: Backlog,
-  { entries, timeline }: Schedule,
-  listed: Entry[],
-  id: number,
-): { commands: Command[]; backlog: Backlog } {
-  const wraps = backlog.after.length === 0 && timeline.repeat === 'all';
-  const [before, after] = wraps ? [[], backlog.before] : [backlog.before, backlog.after];
-  const added = after.slice(0, batch);
-  if (added.length === 0) return { commands: [], backlog };
-  const dropped = entries.slice(0, Math.max(0, entries.length + added.length - loadedMax)).map((entry) => entry.id);
-  const commands: Command[] = dropped.length > 0 ? [{ action: 'remove', entries: dropped }] : [];
-  return {
-    commands: [...commands, { action: 'add', id, songs: songIds(added), place: 'end' }],
-    backlog: {
-      ...backlog,
-      before: [...without(before, listed), ...listed.slice(0, dropped.length)],
-      after,
-      sent: new Map([...backlog.sent, ...added.map((entry, at) => [id + at, entry] as const)]),
-    },
-  };
-}
-
 export function without(entries: Entry[], others: Entry[]): Entry[] {
   const keys = new Set(others.map(({ key }) => key));
   return entries.filter(({ key }) => !keys.has(key));
@@ -120,11 +97,12 @@ export function without(entries: Entry[], others: Entry[]): Entry[] {
 export function checked(backlog: Backlog, { entries, from_app }: Pick<Session, 'entries' | 'from_app'>): Backlog {
   if (backlog.before.length + backlog.after.length === 0 && !backlog.rest && !backlog.radio && !backlog.unshuffled)
     return backlog;
-  const last = new Set([...backlog.sent.keys()].slice(backlog.after.length > 0 ? -50 : -3));
+  const list = [...backlog.sent].filter(([, { origin }]) => origin !== 'chosen');
+  const last = new Map(list.slice(backlog.after.length > 0 ? -50 : -3));
   return !from_app && entries.some(({ id }) => last.has(id)) ? backlog : emptied(backlog);
 }
 
-export const emptied = (backlog: Backlog): Backlog => ({
+const emptied = (backlog: Backlog): Backlog => ({
   ...backlog,
   before: [],
   after: [],

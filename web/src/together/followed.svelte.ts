@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { ApiError } from '../api/client';
 import type { DerivedFacts } from '../api/types';
-import { Continuation } from '../player/continuation';
 import { factsOf } from '../player/facts';
 import { player } from '../player/player.svelte';
-import { emptyQueue, upcoming, type Entry, type Queue } from '../player/queue';
+import { keysOf, toggleShuffle, type Entry, type Queue } from '../player/queue';
 import type { Saved } from '../player/saved_queue';
-import type { Shared } from '../player/shared';
+import type { Shared, Sleep } from '../player/shared';
 import { lookUpSongs, newId, othersListen, type Command, type Device, type Session } from './api';
-import { checked, continuationId, feed, without, type Backlog } from './backlog';
+import { checked, continuationId, settingsOf, songIds, without, type Backlog } from './backlog';
+import { plan, type Plan } from './edits';
 import { Output, type Programme } from './output.svelte';
 import { stillDecides } from './reconnect';
 import { Replica } from './replica.svelte';
@@ -31,7 +31,7 @@ export interface Place {
   noNode(unreachable?: boolean): void;
 }
 
-/** The session that this device follows, presented as a queue. It drives the output and continues long lists. */
+/** The session that this device follows, presented as a queue. It drives the output and stores edits. */
 export class FollowedSession implements Programme {
   readonly replica: Replica;
   readonly source: Output;
@@ -40,19 +40,13 @@ export class FollowedSession implements Programme {
   takenOver = $state.raw<Shared['takenOver']>(null);
 
   protected readonly songs = new SessionSongs();
-  protected backlog = $state.raw<Backlog>()!;
-  /** Past the last entry when the queue has run out. */
+  /** In the session's entries, and past the last when the queue has run out. */
   protected index = $state(0);
 
+  #backlog = $state.raw<Backlog>()!;
+  /** As of the last `refresh`. */
+  #cursor = { positionMs: 0, timeMs: 0 };
   readonly #timer = setInterval(() => this.refresh(), tickMs);
-  readonly #continuation = new Continuation(
-    () => this.whole,
-    (queue) => {
-      // A command under way may bring songs of its own, so autoplay decides again after it.
-      if (this.replica.busy && !this.backlog.rest) this.#seen.continuedAt = undefined;
-      else this.extend(queue);
-    },
-  );
   #closed = false;
   #seen: {
     entries?: Entry[];
@@ -60,6 +54,8 @@ export class FollowedSession implements Programme {
     chosenBy?: number;
     volume?: number | null;
     continuedAt?: number;
+    shuffled?: boolean;
+    sleep?: string;
     song?: string;
   } = {};
 
@@ -69,7 +65,7 @@ export class FollowedSession implements Programme {
   readonly #repeat = $derived(this.session.timeline.repeat);
   readonly entries: Entry[] = $derived(
     this.#listed.map((entry) => {
-      const local = this.backlog.sent.get(entry.id);
+      const local = this.#backlog.sent.get(entry.id);
       const origin = entry.up_next ? 'chosen' : local?.origin === 'radio' ? 'radio' : undefined;
       return {
         key: local?.key ?? entry.id,
@@ -79,21 +75,29 @@ export class FollowedSession implements Programme {
       };
     }),
   );
-  readonly queue: Queue = $derived({
-    ...emptyQueue,
-    entries: this.entries,
-    index: Math.min(this.index, this.entries.length - 1),
-    repeat: this.#repeat,
-    rest: this.backlog.rest,
-    nextKey: this.backlog.nextKey,
+  readonly #before = $derived(without(this.#backlog.before, this.entries));
+  readonly #after = $derived(without(this.#backlog.after, this.entries));
+  readonly #whole = $derived([...this.#before, ...this.entries, ...this.#after]);
+  readonly #order = $derived(this.session.unshuffled);
+  /** The session knows only the order of its own entries. */
+  readonly #unshuffled = $derived.by(() => {
+    const { unshuffled, sent } = this.#backlog;
+    const keys = this.#order?.map((id) => sent.get(id)?.key ?? id);
+    if (!keys || this.#whole.length === this.entries.length) return keys ?? null;
+    return unshuffled ?? [...keysOf(this.#before), ...keys, ...keysOf(this.#after)];
   });
-  /** The session's entries as they are saved. */
-  readonly #plain = $derived(this.entries.map(({ key, song, origin }) => ({ key, song, origin })));
-  readonly #before = $derived(without(this.backlog.before, this.entries));
-  readonly #wholeEntries = $derived([
+  /** The session's entries with the backlog around them. */
+  readonly queue: Queue = $derived({
+    ...settingsOf(this.#backlog),
+    entries: this.#whole,
+    index: this.#before.length + Math.min(this.index, this.entries.length - 1),
+    repeat: this.#repeat,
+    unshuffled: this.#unshuffled,
+  });
+  readonly #saved = $derived([
     ...this.#before,
-    ...this.#plain.filter((entry) => this.isKnown(entry)),
-    ...without(this.backlog.after, this.entries),
+    ...this.entries.filter((entry) => this.isKnown(entry)).map(({ key, song, origin }) => ({ key, song, origin })),
+    ...this.#after,
   ]);
 
   /** `inStep` if nobody has changed the timeline since this device last played it. */
@@ -107,7 +111,8 @@ export class FollowedSession implements Programme {
       changed: () => this.refresh(),
       noNode: (unreachable) => this.#closed || place.noNode(unreachable),
     });
-    this.setBacklog(backlog);
+    this.#backlog = backlog;
+    this.songs.learn([...backlog.sent.values()].map(({ song }) => song));
     this.source = new Output(this, player, inStep);
   }
 
@@ -144,7 +149,10 @@ export class FollowedSession implements Programme {
   }
   /** Whether the timeline advances, whatever this device does. */
   get runs(): boolean {
-    return !this.session.timeline.paused && this.index < this.entries.length;
+    return !this.session.timeline.paused && !this.ranOut;
+  }
+  get ranOut(): boolean {
+    return this.index >= this.entries.length;
   }
   get playing(): boolean {
     return this.runs && !this.source.interruption;
@@ -155,16 +163,14 @@ export class FollowedSession implements Programme {
 
   get own(): Saved | null {
     // A remote control saves a long list, of which only it has the remainder.
-    const keeps =
-      this.isHost && this.place.leads && (this.isOutput || this.backlog.after.length > 0 || this.backlog.rest);
-    const queue = keeps ? this.whole : emptyQueue;
-    if (queue.index < 0) return null;
+    const keeps = this.isHost && this.place.leads && (this.isOutput || this.#after.length > 0 || this.#backlog.rest);
+    const entries = this.#saved;
+    if (!keeps || entries.length === 0) return null;
     // A device that is late, or paused by itself, goes on from where it is.
-    const index =
-      this.runs || this.source.interruption
-        ? queue.entries.findIndex(({ key }) => key === this.source.entry()?.key)
-        : -1;
-    return index < 0 ? { queue, timeS: this.timeS } : { queue: { ...queue, index }, timeS: player.playback.timeS };
+    const heard = this.runs || this.source.interruption ? keysOf(entries).indexOf(this.source.entry()?.key ?? 0) : -1;
+    const played = this.#before.length + this.entries.slice(0, this.index).filter((one) => this.isKnown(one)).length;
+    const index = heard < 0 ? Math.min(played, entries.length - 1) : heard;
+    return { queue: { ...this.queue, entries, index }, timeS: (heard < 0 ? this : player.playback).timeS };
   }
 
   now(): number {
@@ -179,8 +185,13 @@ export class FollowedSession implements Programme {
     return this.songs.isMissing(song.id);
   }
 
-  send(command: Command, locally?: () => void): Promise<void> {
-    return this.replica.send({ at_ms: this.now(), ...command }, locally);
+  send(command: Command): Promise<void> {
+    return this.replica.send([{ at_ms: this.now(), ...command }]);
+  }
+
+  extend(queue: Queue): void {
+    const id = continuationId(this.#listed.at(-1)?.id ?? newId());
+    this.store(this.plan(queue, { id, refills: this.#upcoming < upcomingMin })).catch(() => {});
   }
 
   moveTo({ index, positionMs }: Cursor, paused: boolean): void {
@@ -194,9 +205,10 @@ export class FollowedSession implements Programme {
   /** Brings the view and the sound up to date. */
   refresh(): void {
     if (this.#closed) return;
-    const { index, positionMs } = cursorAt(this.session, this.now());
-    this.index = index;
-    if (!this.replica.busy) this.backlog = checked(this.backlog, this.session);
+    const timeMs = this.now();
+    const { index, positionMs } = cursorAt(this.session, timeMs);
+    [this.index, this.#cursor] = [index, { positionMs, timeMs }];
+    if (!this.replica.busy) this.#backlog = checked(this.#backlog, this.session);
     this.#applyChanges(positionMs);
     this.source.steer();
     // A device that is late shows where it is, so that the lyrics fit.
@@ -205,39 +217,72 @@ export class FollowedSession implements Programme {
     void this.songs.load(this.#listed, index).then((loaded) => loaded && this.refresh());
     this.#continue();
     player.onTick();
-    void this.#showFacts(this.entries[this.queue.index]?.song.id);
+    void this.#showFacts(this.queue.entries[this.queue.index]?.song.id);
   }
 
-  /** The session's queue with the backlog around it. */
-  protected get whole(): Queue {
-    const [before, { radio, unshuffled }] = [this.#before, this.backlog];
-    const played = this.entries.slice(0, this.index).filter((entry) => this.isKnown(entry)).length;
-    const entries = this.#wholeEntries;
-    return { ...this.queue, entries, index: Math.min(before.length + played, entries.length - 1), radio, unshuffled };
+  /** The user's sleep timer is kept in the session, so that it follows the sound. */
+  shareSleep(sleep: Sleep): Promise<void> {
+    this.#seen.sleep = this.#sharedSleep;
+    if (sleep.kind === 'off' && !this.me?.sleep_at_ms && !this.me?.sleep_after_song && !this.replica.busy)
+      return Promise.resolve();
+    const sleep_at_ms = sleep.kind === 'at' ? Math.round(sleep.time - Date.now() + this.now()) : undefined;
+    return this.send({ action: 'sleep', sleep_at_ms, sleep_after_song: sleep.kind === 'end' });
   }
 
-  protected setBacklog(backlog: Backlog): void {
-    this.backlog = backlog;
-    this.songs.learn([...backlog.sent.values()].map(({ song }) => song));
+  protected plan(queue: Queue, options: { id: number; atS?: number; refills?: boolean }): Plan {
+    const { session, entries, index, place } = this;
+    const held = { session, entries, index, before: this.#before, after: this.#after, ...this.#cursor };
+    return plan(held, queue, { ...options, user: place.user });
   }
 
-  /** Takes the entries that were appended to `whole`. */
-  protected extend({ entries, rest, radio, nextKey }: Queue, id?: number): void {
-    if (this.#closed) return;
-    const added = entries.filter(({ key }) => key >= this.backlog.nextKey && key < nextKey);
-    this.backlog = { ...this.backlog, after: [...this.backlog.after, ...added], rest, radio, nextKey };
-    if (this.replica.busy) this.#seen.continuedAt = undefined;
-    else void this.#feed(id);
+  /** The edit takes effect at once. If a node refuses it, it is undone. */
+  protected async store({ commands, expected, backlog, added }: Plan): Promise<void> {
+    const [old, listed] = [this.#backlog, this.entries];
+    const unknown = listed.filter((entry) => !this.isKnown(entry));
+    this.songs.learn(without(added, unknown).map(({ song }) => song));
+    const next = { ...backlog, before: without(backlog.before, unknown), after: without(backlog.after, unknown) };
+    this.#backlog = next;
+    try {
+      if (commands.length > 0) await this.replica.send(commands, expected);
+    } catch (error) {
+      // Entries may have left the session before a later command failed.
+      const left = (part: Entry[]): Entry[] => without(part, without(part, listed));
+      if (this.#backlog.sent === next.sent || !this.replica.busy)
+        this.#backlog = {
+          ...old,
+          before: [...old.before, ...left(next.before)],
+          after: [...left(next.after), ...old.after],
+        };
+      if (error instanceof ApiError && error.status === 404) await this.#dropRemoved(songIds(added));
+      throw error;
+    }
+  }
+
+  get #upcoming(): number {
+    return this.entries.length - this.index - 1;
+  }
+
+  get #sharedSleep(): string {
+    return `${this.me?.sleep_at_ms} ${this.me?.sleep_after_song}`;
   }
 
   #applyChanges(positionMs: number): void {
     const seen = this.#seen;
     const { chosen_by: chosenBy, volume } = this.me ?? {};
     this.#seen = { ...seen, entries: this.entries, repeat: this.#repeat, chosenBy, volume };
+    if (!this.replica.busy && seen.sleep !== this.#sharedSleep) this.#takeSleep();
     if (!this.sounds) return;
     if (seen.entries !== this.entries || seen.repeat !== this.#repeat) player.playback.replan();
     if (seen.chosenBy !== chosenBy) this.#becomeOutput(positionMs);
     if (typeof volume === 'number' && volume !== seen.volume) player.setDeviceVolume(volume / 100);
+  }
+
+  #takeSleep(): void {
+    this.#seen.sleep = this.#sharedSleep;
+    const leftMs = (this.me?.sleep_at_ms ?? 0) - this.now();
+    if (leftMs > 0) player.sleep = { kind: 'at', time: Date.now() + leftMs };
+    else player.sleep = { kind: this.me?.sleep_after_song ? 'end' : 'off' };
+    player.playback.replan();
   }
 
   #becomeOutput(positionMs: number): void {
@@ -259,31 +304,20 @@ export class FollowedSession implements Programme {
 
   /** Once per song, as on a local queue. Autoplay is up to the host's output, and an app's list is up to the app. */
   #continue(): void {
-    if (!this.isHost || !this.playing || this.replica.busy || this.#seen.continuedAt === this.#listed[this.index].id)
-      return;
-    if (!this.songs.complete || this.session.from_app) return;
-    this.#seen.continuedAt = this.#listed[this.index].id;
-    const { before, after, rest, radio } = this.backlog;
-    if (after.length > 0 || (before.length > 0 && !rest && this.#repeat === 'all')) void this.#feed();
-    else if (this.sounds || rest || radio) void this.#continuation.refill();
-  }
-
-  async #feed(id = continuationId(this.#listed.at(-1)?.id ?? newId())): Promise<void> {
-    if (upcoming(this.queue) >= upcomingMin) return;
-    const { sent } = this.backlog;
-    const { commands, backlog } = feed(this.backlog, this.session, this.#plain, id);
-    if (commands.length === 0) return;
-    const sending = Promise.all(commands.map((command) => this.send(command)));
-    const placeholders = this.entries.filter((entry) => !this.isKnown(entry));
-    this.setBacklog({ ...backlog, before: without(backlog.before, placeholders) });
-    const fed = this.backlog;
-    const refusal = await sending.then(
-      () => null,
-      (error: unknown) => error,
-    );
-    if (this.backlog.sent !== fed.sent) return;
-    this.backlog = refusal ? { ...fed, sent } : { ...this.backlog, after: without(this.backlog.after, this.entries) };
-    if (refusal instanceof ApiError && refusal.status === 404) await this.#dropRemoved(commands.at(-1)!.songs!);
+    if (!this.isHost || this.replica.busy || !this.songs.complete || this.session.from_app) return;
+    const [{ queue }, before, after, seen] = [this, this.#before, this.#after, this.#seen];
+    const { rest, radio, unshuffled } = this.#backlog;
+    const toggled = seen.shuffled === !this.#order && !unshuffled !== !this.#order;
+    seen.shuffled = !!this.#order;
+    // Another device could shuffle only the session's part of a long list.
+    if (toggled && this.place.leads && (rest || before.length + after.length > 0))
+      return void this.store(this.plan(toggleShuffle({ ...queue, unshuffled }), { id: newId() })).catch(() => {});
+    if (!this.playing || seen.continuedAt === this.#listed[this.index].id) return;
+    seen.continuedAt = this.#listed[this.index].id;
+    const wraps = before.length > 0 && !rest && this.#repeat === 'all';
+    if (after.length === 0 && !wraps) return void ((this.sounds || rest || radio) && player.continuation.refill());
+    if (this.#upcoming >= upcomingMin) return;
+    this.extend(after.length > 0 ? queue : { ...queue, entries: [...this.entries, ...before], index: this.index });
   }
 
   /** One song that has left the library makes the node refuse them all. */
@@ -291,7 +325,10 @@ export class FollowedSession implements Programme {
     const found = await lookUpSongs(ids).catch(() => null);
     const removed = ids.filter((id) => found?.every((song) => song.id !== id));
     if (removed.length === 0) return;
-    this.backlog = { ...this.backlog, after: this.backlog.after.filter(({ song }) => !removed.includes(song.id)) };
+    const [before, after] = [this.#before, this.#after].map((part) =>
+      part.filter(({ song }) => !removed.includes(song.id)),
+    );
+    this.#backlog = { ...this.#backlog, before, after };
     this.#seen.continuedAt = undefined;
   }
 }

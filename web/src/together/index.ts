@@ -5,3 +5,4 @@ export { playsElsewhere, statusText } from './status';
 export { default as DevicesButton } from './DevicesButton.svelte';
 export { default as OpenSessions } from './OpenSessions.svelte';
 export { default as SessionBar } from './SessionBar.svelte';
+export { default as SoundBar } from './SoundBar.svelte';

@@ -2,7 +2,7 @@
 import { t } from '../i18n/index.svelte';
 import type { Playback, Source } from '../player/playback.svelte';
 import type { Player } from '../player/player.svelte';
-import { inAlbum, type Entry } from '../player/queue';
+import { afterSkip, inAlbum, type Entry } from '../player/queue';
 import type { Failure } from '../player/recovery';
 import { toast } from '../ui/toasts.svelte';
 import { DriftControl, soleLagMaxMs, songEndToleranceMs, startToleranceMs } from './drift';
@@ -68,7 +68,7 @@ export class Output implements Source {
   /** What the player is playing goes on without a break if the session is at the same place. */
   constructor(
     private readonly programme: Programme,
-    private readonly player: Pick<Player, 'playback' | 'sleep' | 'announce'>,
+    private readonly player: Pick<Player, 'playback' | 'sleep' | 'fallsAsleep' | 'announce'>,
     /** The device was near the timeline at the last look, so its position counts. */
     private inStep = false,
   ) {
@@ -296,9 +296,11 @@ export class Output implements Source {
   }
 
   ended(): void {
-    if (this.player.sleep.kind !== 'end') return this.#sitOut();
-    this.player.sleep = { kind: 'off' };
-    this.#playback.pause();
+    const [{ entries, session, decides }, { index }] = [this.programme, this.#own];
+    if (!this.player.fallsAsleep()) return this.#sitOut();
+    const next = afterSkip({ entries, index, repeat: session.timeline.repeat }) ?? index;
+    if (decides) this.programme.moveTo({ index: next, positionMs: 0 }, true);
+    else this.#playback.pause();
   }
 
   started(): void {

@@ -2,20 +2,19 @@
 import { untrack } from 'svelte';
 import { on } from 'svelte/events';
 
-import { deviceName } from '../account/device';
+import { ownName } from '../account/device';
 import { withQuery } from '../api/client';
 import { connection } from '../library/connection.svelte';
 import { player } from '../player/player.svelte';
 import { newId, readSession, unlistDevice, type Events } from './api';
 import { SessionClock } from './clock';
 import type { SessionControls } from './controls';
-import { live, nowPlayingTopic } from './live.svelte';
 import { Poll } from './poll';
 import { Tabs } from './tabs.svelte';
+import { nowPlayingTopic, watched } from './topics.svelte';
 
 const deviceKey = 'kadenza.device.id';
 const playlistsMax = 8;
-const nameMax = 40;
 const wakeCheckMs = 2_000;
 /** As long as Play here waits for a device before it goes on without it. */
 const frozenMs = 8_000;
@@ -33,6 +32,7 @@ export class Presence {
   readonly device = localStorage.getItem(deviceKey) ?? newId().toString(36);
   readonly clock = new SessionClock();
   readonly tabs: Tabs;
+  name = $state(ownName());
   events = $state.raw<Events | null>(null);
   /** Whether `events` is current. */
   connected = $state(false);
@@ -79,14 +79,14 @@ export class Presence {
     const unlists = this.connected && (forAllTabs || this.tabs.alone || this.owner.followed?.sounds);
     this.#stopEffects();
     this.tabs.close();
-    live.hashes = {};
+    watched.hashes = {};
     if (unlists) await unlistDevice(this.device);
   }
 
   #reportTab(): void {
     const sounds = $derived(this.owner.followed?.source.hasSounded ?? player.audible);
     $effect(() => {
-      const state = { sounds, topics: this.#visible ? live.topics : [] };
+      const state = { sounds, topics: this.#visible ? watched.topics : [] };
       untrack(() => this.tabs.update(state));
     });
     const used = (): void => {
@@ -94,6 +94,7 @@ export class Presence {
       if (this.#visible) this.tabs.update({ usedAt: Date.now() });
     };
     $effect(() => untrack(used));
+    $effect(() => on(window, 'storage', () => (this.name = ownName())));
     for (const type of ['focus', 'pointerdown', 'visibilitychange']) $effect(() => on(window, type, used));
   }
 
@@ -133,7 +134,7 @@ export class Presence {
     const { topics } = this.tabs;
     const query = withQuery('', {
       device: this.device,
-      name: deviceName(navigator.userAgent).slice(0, nameMax),
+      name: this.name,
       following,
       song: following ? null : player.song?.id,
       playing: Number(player.playing && (followed?.sounds ?? true)),
@@ -148,7 +149,7 @@ export class Presence {
   #receive(events: Events): void {
     this.events = events;
     this.connected = true;
-    live.hashes = { ...events.playlists, [nowPlayingTopic]: events.now_playing };
+    watched.hashes = { ...events.playlists, [nowPlayingTopic]: events.now_playing };
     this.owner.receive(events);
   }
 

@@ -9,8 +9,9 @@ const reorderMs = 4_000;
 const replyTimeoutMs = 5_000;
 
 interface Pending {
-  command: Command;
-  locally?: () => void;
+  commands: Command[];
+  /** The result of an edit of the queue. That of any other command is predicted. */
+  expected?: Partial<Session>;
   condition?: (latest: Session) => boolean;
 }
 
@@ -65,33 +66,34 @@ export class Replica {
   }
 
   /**
-   * Commands go out in order. Of a run of seeks or volume changes that are still waiting, only the last is sent.
-   * `locally` does the same without a session, for a command that `predict` leaves to the node.
+   * Commands go out in order, and those of one call until one fails. Of a run of seeks or volume changes that are still
+   * waiting, only the last is sent.
    */
-  send(command: Command, locally?: () => void): Promise<void> {
-    return this.#enqueue({ command, locally });
+  send(commands: Command[], expected?: Partial<Session>): Promise<void> {
+    return this.#enqueue({ commands, expected });
   }
 
   /** For what a device does by itself. Its copy may be hours old after sleep, so this reads the session first. */
   sendIf(command: Command, condition: (latest: Session) => boolean): Promise<void> {
-    return this.#enqueue({ command, condition });
+    return this.#enqueue({ commands: [command], condition });
   }
 
   #enqueue(pending: Pending): Promise<void> {
-    const { command, locally, condition } = pending;
+    const { commands, expected, condition } = pending;
     this.#pending.push(pending);
     this.#show();
-    const timer = locally && setTimeout(() => this.on.noNode(), replyTimeoutMs);
+    const timer = expected && setTimeout(() => this.on.noNode(), replyTimeoutMs);
     const sent = this.#sending.then(async () => {
       try {
-        const { action } = command;
-        if (this.#abandoned || (['seek', 'volume'].includes(action) && this.#pending[1]?.command.action === action))
+        const [{ action }] = commands;
+        if (this.#abandoned || (['seek', 'volume'].includes(action) && this.#pending[1]?.commands[0].action === action))
           return;
         if (condition) {
           this.#confirmReply(await readSession(this.#confirmed.host));
           if (this.#abandoned || !condition(this.#confirmed)) return;
         }
-        this.#confirmReply(await sendCommand(this.#confirmed.host, command, this.#confirmed));
+        for (const command of commands)
+          if (!this.#abandoned) this.#confirmReply(await sendCommand(this.#confirmed.host, command, this.#confirmed));
       } catch (error) {
         if (error instanceof ApiError && (error.unreachable || error.status >= 502)) this.on.noNode(error.unreachable);
         if (!this.#abandoned) throw error;
@@ -105,10 +107,9 @@ export class Replica {
     return sent;
   }
 
-  /** The device has gone on by itself from the predicted state. Carries out the other waiting commands there. */
+  /** The device has gone on by itself from the predicted state. */
   abandon(): void {
     this.#abandoned = true;
-    for (const { locally } of this.#pending) locally?.();
   }
 
   #confirmReply(reply: Session): void {
@@ -116,14 +117,15 @@ export class Replica {
   }
 
   #confirm(session: Session): void {
-    const { queue_version, entries } = this.#confirmed;
-    this.#confirmed = session.queue_version === queue_version ? { ...session, entries } : session;
+    const { queue_version, entries, unshuffled } = this.#confirmed;
+    this.#confirmed = session.queue_version === queue_version ? { ...session, entries, unshuffled } : session;
     this.#confirmedAt = performance.now();
   }
 
   #show(): void {
     this.session = this.#pending.reduce(
-      (session, { command }) => predict(session, command, this.user),
+      (session, { commands, expected }) =>
+        expected ? { ...session, ...expected } : predict(session, commands[0], this.user),
       this.#confirmed,
     );
     this.on.changed();

@@ -19,11 +19,16 @@ export function companyOf({ session: { open, host, participants }, isHost, me }:
   return t(me?.device ? 'together.listening_with' : 'together.adding_to', { host });
 }
 
-/** Shown beside the player's controls while they do not make sound here. */
+/** Shown beside the player's controls in an open session, while they do not make sound here. */
 export function statusText(): string | undefined {
   const together = current();
-  return together?.followed ? statusOf(together)?.text : undefined;
+  return together?.followed?.open ? statusOf(together)?.text : undefined;
 }
+
+/** The player bar tells of the user's own devices, and the strip above the page of everything else. */
+const isInBar = ({ followed }: Together): boolean => !!followed && !followed.open && !!player.song;
+export const barStatusOf = (together: Together): Status | null => (isInBar(together) ? soundOf(together) : null);
+export const statusOf = (together: Together): Status | null => (isInBar(together) ? null : soundOf(together));
 
 /** Of a host who has left guests in the session. */
 function absenceOf(together: Together): Status | null {
@@ -37,15 +42,12 @@ function absenceOf(together: Together): Status | null {
 
 export const playsElsewhere = (): boolean => !!current()?.others.some(({ playing }) => playing);
 
-export function statusOf(together: Together): Status | null {
+function soundOf(together: Together): Status | null {
   const { followed } = together;
   if (!followed) {
     const device = together.others.find(({ playing }) => playing);
     if (!device || player.playing) return absenceOf(together);
-    const actions = [
-      { label: t('devices.play_here'), run: () => together.playHere(device) },
-      { label: t('devices.control'), run: () => together.control(device) },
-    ];
+    const actions = [{ label: t('devices.play_here'), run: () => together.playHere(device) }];
     return { text: t('devices.playing_on', { name: together.nameOf(device) }), actions };
   }
   const { interruption } = followed.source;
@@ -54,7 +56,9 @@ export function statusOf(together: Together): Status | null {
     return { text: t(`devices.${interruption}`), urgent: true, actions: [rejoin] };
   }
   if (!together.presence.connected) return { text: t('devices.disconnected'), actions: [] };
-  if (followed.isOutput || (!followed.isHost && !followed.me?.device)) return null;
+  if (followed.isOutput && !followed.sounds && !together.presence.tabs.alone)
+    return { text: t('devices.other_tab'), actions: [] };
+  if (followed.isOutput || !followed.listens) return null;
   const actions = [{ label: t('devices.play_here'), run: () => together.playHere() }];
   const device = followed.outputDevice;
   if (!device) return { text: t(followed.me?.device ? 'devices.gone' : 'devices.no_output'), urgent: true, actions };

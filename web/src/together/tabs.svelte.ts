@@ -47,6 +47,11 @@ export class Tabs {
     return this.#others.length === 0;
   }
 
+  /** The listener has turned to another tab. */
+  get left(): boolean {
+    return this.#others.some(({ usedAt }) => usedAt > this.#own.usedAt);
+  }
+
   get topics(): string[] {
     const all = [this.#own, ...this.#others].flatMap(({ topics }) => topics);
     return all.filter((topic, at) => all.indexOf(topic) === at).sort();

@@ -91,20 +91,11 @@ export function predict(session: Session, command: Command, user: string): Sessi
     case 'play':
     case 'pause':
       return anchored({ paused: command.action === 'pause' });
-    case 'repeat':
-      return anchored({ repeat: command.repeat });
     case 'seek':
       return named === index ? anchored({ position_ms: command.position_ms }) : session;
     case 'skip':
       if (named < 0 || (command.from && command.from !== current)) return session;
       return anchored({ index: named, position_ms: command.position_ms ?? 0, paused: command.paused ?? false });
-    case 'move': {
-      if (named < 0 || !current) return session;
-      const moved = { ...session, entries: session.entries.filter(({ id }) => id !== command.entry) };
-      const before = indexOf(moved, command.before);
-      moved.entries.splice(before < 0 ? moved.entries.length : before, 0, session.entries[named]);
-      return { ...anchored({ index: indexOf(moved, current) }), entries: moved.entries };
-    }
     case 'volume': {
       const volume = command.volume!;
       return {

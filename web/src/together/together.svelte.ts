@@ -47,6 +47,9 @@ export class Together implements Place {
   /** A session that only a Subsonic app drives never has company, and must stay for the app's next command. */
   #hadCompany: boolean;
   #aloneTimer: ReturnType<typeof setTimeout> | undefined;
+  /** The other devices that played at the last look, and the one to follow once it plays the session. */
+  #playing: string[] = [];
+  #awaited: string | undefined;
 
   constructor(account: string) {
     this.#followingKey = `kadenza.following.${account}`;
@@ -57,6 +60,7 @@ export class Together implements Place {
     addEventListener('storage', this.#followOtherTab);
     this.#stopEffects = $effect.root(() => {
       $effect(() => void (player.used && untrack(() => this.#noteOwnUse())));
+      $effect(() => void (player.audible && this.presence.tabs.left && untrack(() => this.#shareWithTabs())));
     });
   }
 
@@ -202,15 +206,48 @@ export class Together implements Place {
       return this.#unfollow();
     }
     if (!session) return;
+    this.#take(session, events.attach);
+    this.#attend(session);
+    this.#shareWithTabs();
+  }
+
+  #take(session: Session, attach: number | null): void {
     if (this.followed) return this.#update(this.followed, session);
     if (this.#moves > 0) return;
-    if (!this.following) return this.#answer(session, events.attach);
+    if (!this.following) return this.#answer(session, attach);
     this.#follow(
       session,
       undefined,
       session.host === this.user && this.#memory.seen?.timeMs === session.timeline.time_ms,
     );
     this.#update(this.followed!, session);
+  }
+
+  /**
+   * A silent device in view becomes the remote control of one that starts to play. It does so only once for each start,
+   * so two devices can still play apart.
+   */
+  #attend({ host, open, participants }: Session): void {
+    if (this.#moves > 0 || (document.hidden && !this.followed)) return;
+    const { user, device, others, followed } = this;
+    const started = others.find(({ id, playing }) => playing && !this.#playing.includes(id));
+    this.#playing = others.filter(({ playing }) => playing).map(({ id }) => id);
+    const output = followed?.outputDevice ?? this.devices.find(({ id }) => id === device);
+    const isFree = host === user && !player.audible && !output?.playing;
+    this.#awaited = isFree ? (started?.id ?? this.#awaited) : undefined;
+    if (isFree && started && !started.following && !open)
+      sendCommand(user, { action: 'attach', device: started.id }).catch(() => {});
+    const isReady = ({ id, following }: Device): boolean => following === user && id === participants[0].device;
+    if (!others.some((one) => one.id === this.#awaited && isReady(one))) return;
+    this.#awaited = undefined;
+    if (!this.following) this.#follow(this.session!);
+  }
+
+  /** The browser's other tabs reach the playing one as remote controls do. */
+  #shareWithTabs(): void {
+    const { connected, tabs } = this.presence;
+    const isFree = connected && !this.following && this.#moves === 0 && this.session?.open === false;
+    if (isFree && player.audible && tabs.left) this.#handOver(this.device).catch(() => {});
   }
 
   /** The host's output goes on with its own copy of the queue. While friends listen, only once a command has failed. */
@@ -245,6 +282,7 @@ export class Together implements Place {
     this.#wokeAt = null;
     if (this.followed) return;
     this.#uses += 1;
+    this.#awaited = undefined;
     const rejoins = this.#moves === 0 && !!this.following;
     this.#memory.noteOwnUse(rejoins || !this.presence.connected);
     if (rejoins) this.#unfollow();
@@ -322,7 +360,8 @@ export class Together implements Place {
 
   get #isAlone(): boolean {
     const { followed, user } = this;
-    return !!followed?.sounds && !followed.session.open && !this.others.some(({ following }) => following === user);
+    const hasRemote = !this.presence.tabs.alone || this.others.some(({ following }) => following === user);
+    return !!followed?.sounds && !followed.session.open && !hasRemote;
   }
 
   // ---- entering and leaving
@@ -367,6 +406,7 @@ export class Together implements Place {
     if (this.#closed) return;
     if (this.followed?.session.host === session.host) return this.followed.replica.receive(session);
     if (this.followed) this.leave();
+    const bringsTimer = !!backlog || player.audible;
     backlog ??= recover(player.queue, session.host === this.user ? session.entries : []);
     this.following = session.host;
     localStorage.setItem(this.#followingKey, session.host);
@@ -375,6 +415,7 @@ export class Together implements Place {
     this.followed = new SessionControls(session, backlog, this, inStep);
     this.#remember();
     player.follow(this.followed);
+    if (bringsTimer) this.followed.shareSleep(player.sleep).catch(() => {});
     this.followed.refresh();
   }
 

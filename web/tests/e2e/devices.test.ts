@@ -47,14 +47,27 @@ it('moves the sound to another device with its queue and position', async () => 
   await laptop.seek(40);
   const before = await sounds(laptop.page, 'One', 39);
 
-  await tablet.strip.getByText('Playing on Chrome (Linux)').waitFor();
-  await tablet.choose('Play here');
+  await tablet.dock.getByText('Playing on Chrome (Linux)').waitFor();
+  await tablet.press('Play here');
   const after = await sounds(tablet.page, 'One');
   expect(after.positionS).toBeGreaterThan(before.positionS - 1);
   expect(after.originMs, 'nothing was skipped').toBeGreaterThan(before.originMs - 2_000);
   await fallsSilent(laptop.page);
   await expect.poll(() => tablet.queued()).toEqual(titles);
-  await laptop.strip.getByText('Playing on Chrome (Android)').waitFor();
+  await laptop.dock.getByText('Playing on Chrome (Android)').waitFor();
+});
+
+it('shows a device by the name that it was given, also after a reload', async () => {
+  const rename = (name: string) => laptop.inDevices((dialog) => dialog.getByLabel('Name of this device').fill(name));
+  const listed = (name: string) => tablet.inDevices((dialog) => dialog.getByText(name, { exact: true }).waitFor());
+  await rename('台'.repeat(30));
+  await listed('台'.repeat(21));
+  await rename('<b>Kitchen');
+  await laptop.page.reload();
+  await laptop.dock.getByText('Playing on').waitFor();
+  await listed('<b>Kitchen');
+  await rename('');
+  await listed('Chrome (Linux)');
 });
 
 it('pauses, seeks, edits the queue, skips and sets the volume from the silent device', async () => {
@@ -96,7 +109,7 @@ it('keeps one poll for seven tabs, which would otherwise use up the browser’s 
   await Promise.all(others.map((tab) => tab.goto(`${node.url}/genres`)));
   for (const tab of others) await laptop.button('Devices', tab).waitFor();
   await laptop.tap('One');
-  await laptop.button('Play here', laptop.strip).click();
+  await laptop.button('Play here', laptop.dock).click();
   await sounds(laptop.page, 'One');
 
   // A change ends every waiting poll, so each tab that polls sends a new one.
@@ -127,10 +140,10 @@ it('asks for one tap in a browser that may not sound yet', async () => {
   await Promise.all([untouched.waitForResponse(/\/me\/events/), untouched.goto(node.url + album)]);
   await laptop.tap('One');
   await laptop.choose('Play there: Chrome (Android)');
-  await laptop.strip.getByText('Chrome (Android) is waiting for a tap').waitFor();
+  await laptop.dock.getByText('Chrome (Android) is waiting for a tap').waitFor();
   await tablet.button('Tap to listen').click();
   await sounds(tablet.page, 'One');
-  await laptop.strip.getByText('Playing on Chrome (Android)').waitFor();
+  await laptop.dock.getByText('Playing on Chrome (Android)').waitFor();
 });
 
 it('goes on alone with its downloads when the node is lost after a transfer', async () => {

@@ -52,8 +52,7 @@ async function open(of = account, on = browser): Promise<Listener> {
 
 async function openRemote(on = browser): Promise<Listener> {
   const remote = await open(account, on);
-  await remote.button('Control', remote.strip).click();
-  await remote.button('Pause', remote.dock).waitFor();
+  await remote.dock.getByText('Playing on').waitFor();
   return remote;
 }
 
@@ -107,7 +106,7 @@ it('plays a paused session where Play here is pressed, and counts a song that tw
 it('plays on the remote control when its output has gone', async () => {
   const remote = await openRemote();
   await laptop.page.goto('about:blank');
-  await remote.strip.getByText('The device that was playing is gone').waitFor();
+  await remote.dock.getByText('The device that was playing is gone').waitFor();
   await remote.press('Play');
   await sounds(remote.page, 'One');
 });
@@ -118,7 +117,7 @@ it('goes on from where a sleeping output stopped, and is not called back when th
   await sounds(laptop.page, 'One', 39);
   await whileFrozen(browser, async () => {
     const stoppedMs = (await session()).current.position_ms;
-    await remote.strip.getByText('The device that was playing is gone').waitFor();
+    await remote.dock.getByText('The device that was playing is gone').waitFor();
     await expect.poll(async () => (await session()).current.position_ms).toBeGreaterThan(stoppedMs + 22_000);
     await remote.choose('Play here');
     expect((await sounds(remote.page, 'One', 39)).positionS).toBeLessThan(stoppedMs / 1000 + 20);
@@ -151,6 +150,17 @@ it.each([
   expect((await session()).timeline.time_ms).toBeGreaterThan(unheard.timeline.time_ms);
 });
 
+it('keeps the place of a gone output through an edit', async () => {
+  await laptop.invite();
+  const { entries } = await command({ action: 'output', device: 'gone' });
+  await fallsSilent(laptop.page);
+  await command({ action: 'skip', entry: entries[0].id, position_ms: (songS - 1) * 1000 });
+  await laptop.dock.getByText('Two').waitFor();
+  await laptop.enqueue('Four', 'Play next');
+  await expect.poll(async () => titlesOf(await session())).toEqual(['One', 'Four', 'Two', 'Three', 'Four']);
+  expect((await session()).current).toMatchObject({ index: 0, paused: true });
+});
+
 it('plays a radio on the device that starts it when the output has gone', async () => {
   await laptop.invite();
   await command({ action: 'output', device: 'gone' });
@@ -178,7 +188,7 @@ it('keeps Up next when a remote control whose output has closed picks other musi
   const remote = await openRemote();
   await command({ action: 'add', songs: [songs[1].id] });
   await laptop.page.goto('about:blank');
-  await remote.strip.getByText('The device that was playing is gone').waitFor();
+  await remote.dock.getByText('The device that was playing is gone').waitFor();
   await remote.visit(album);
   await remote.tap('Three');
   await sounds(remote.page, 'Three');
@@ -193,22 +203,23 @@ it('silences a waking output whose remote control has gone on with other music',
     await Promise.all([remote.page.waitForResponse(/playing=1/), remote.tap('Three')]);
     await sounds(remote.page, 'Three', 9);
   });
-  await laptop.button('Play', laptop.dock).waitFor();
+  await laptop.dock.getByText('Playing on').waitFor();
   await fallsSilent(laptop.page);
   await sounds(remote.page, 'Three');
 });
 
 it('keeps the queue of an open session from the host’s other devices', async () => {
-  const [tablet, phone] = [await open(), await open()];
+  const [tablet, phone] = [await openRemote(), await openRemote()];
   // Listed before the laptop.
   await tablet.page.evaluate(() => localStorage.setItem('kadenza.device.id', '0'));
   await tablet.page.goto(node.url + album);
   await laptop.invite();
   await laptop.press('Pause');
   await (await open(await Account.create(node, `guest${users}`))).join(user);
+  for (const one of [tablet, phone]) await one.choose('Stop controlling');
   await tablet.tap('Four');
   await sounds(tablet.page, 'Four');
-  await phone.button('Control', phone.strip).click();
+  await phone.choose('Control Chrome (Linux)');
   await phone.page.getByText('End the session first').first().waitFor();
   await tablet.press('Pause');
   await phone.strip.waitFor({ state: 'detached' });
@@ -220,13 +231,12 @@ it('keeps the queue of an open session from the host’s other devices', async (
 
 it('takes the saved queue of a listed device that does not respond, which falls silent when it wakes', async () => {
   await expect.poll(() => account.api('GET', '/me/queue')).toHaveProperty('songs.length', 4);
-  const tablet = await open(account, awake);
-  const playHere = tablet.button('Play here', tablet.strip);
-  await playHere.waitFor();
-  await whileFrozen(browser, async () => {
-    await Promise.all([tablet.page.waitForResponse(/playing=1/), playHere.click()]);
+  const tablet = await whileFrozen(browser, async () => {
+    const one = await open(account, awake);
+    await Promise.all([one.page.waitForResponse(/playing=1/), one.button('Play here', one.strip).click()]);
+    return one;
   });
-  await laptop.button('Play', laptop.dock).waitFor();
+  await laptop.dock.getByText('Playing on').waitFor();
   await fallsSilent(laptop.page);
   await sounds(tablet.page, 'One');
   await expect.poll(() => tablet.queued()).toEqual(titles);
@@ -269,6 +279,7 @@ it.each(['plays', 'is paused'])('silences an output that was offline while the s
 });
 
 it('hands over the queue of the tab that played last', async () => {
+  await laptop.press('Pause');
   const stale = await laptop.page.context().newPage();
   await stale.goto(node.url);
   await laptop.button('Devices', stale).waitFor();
@@ -437,7 +448,8 @@ it('returns to its place after its tab has crashed', async () => {
 
 it('does not offer to continue a queue that another device still plays', async () => {
   await expect.poll(() => account.api('GET', '/me/queue')).toHaveProperty('songs.length', 4);
-  const tablet = await open();
+  const tablet = await openRemote();
+  await tablet.choose('Stop controlling');
   await tablet.button('Play here', tablet.strip).waitFor();
   expect(await tablet.button('Continue').count()).toBe(0);
   await laptop.press('Pause');
@@ -448,9 +460,50 @@ it('plays other music without waiting for a frozen node', async () => {
   await download();
   await openRemote();
   await node.whileFrozen(async () => {
-    await laptop.tap('Three');
+    const three = laptop.button('Play Three by Clock', laptop.page.getByRole('main'));
+    const startedByTheClick = await three.evaluate((button: HTMLElement) => {
+      button.click();
+      return navigator.mediaSession.metadata?.title;
+    });
+    expect(startedByTheClick).toBe('Three');
     await sounds(laptop.page, 'Three');
   });
+});
+
+it.each([
+  ['a remote control', 'Play here'],
+  ['another device', 'Continue'],
+])('offers %s the place at which the playing tab was closed', async (_, offer) => {
+  const desktop = await openRemote();
+  if (offer === 'Continue') {
+    await desktop.choose('Stop controlling');
+    await expect.poll(() => laptop.page.evaluate(isFollowing)).toBe(false);
+  }
+  await laptop.seek(100);
+  await sounds(laptop.page, 'One', 99);
+  await laptop.page.close({ runBeforeUnload: true });
+  await desktop.page.getByText(offer === 'Continue' ? /One · 1:(39|[45]\d)/ : 'was playing is gone').waitFor();
+  await desktop.button(offer).click();
+  expect((await sounds(desktop.page, 'One')).positionS).toBeGreaterThan(98);
+});
+
+it('takes Shuffle, Up next, repeat and the sleep timer along with the sound', async () => {
+  for (const button of ['Shuffle', 'Repeat: off']) await laptop.press(button);
+  await laptop.enqueue('Three', 'Add to queue');
+  await laptop.setSleep('End of song');
+  const shuffled = await laptop.queued();
+  const phone = await openRemote();
+  await phone.visit(album);
+  await phone.enqueue('Two', 'Add to queue');
+  await phone.button('Play here', phone.dock).click();
+  await sounds(phone.page, 'One');
+  await laptop.choose('Stop controlling');
+  await expect.poll(() => phone.page.evaluate(isFollowing)).toBe(false);
+  expect(await phone.queued()).toEqual(['One', 'Three', 'Two', ...shuffled.slice(2)]);
+  await phone.press('Shuffle');
+  expect(await phone.queued()).toEqual(['One', 'Three', 'Two', 'Two', 'Three', 'Four']);
+  for (const name of ['Repeat: all', 'Stops after this song']) await phone.button(name, phone.dock).waitFor();
+  await laptop.button('Sleep timer', laptop.dock).waitFor();
 });
 
 it('keeps a queue that was chosen offline after a reload', async () => {

@@ -95,6 +95,16 @@ export class Listener {
     return this.button(`Play ${title} by Clock`, this.page.getByRole('main')).click();
   }
 
+  async enqueue(title: string, how: 'Play next' | 'Add to queue'): Promise<void> {
+    await this.button(`More options for ${title}`, this.page.getByRole('main')).click();
+    await this.page.getByRole('menuitem', { name: how }).click();
+  }
+
+  async setSleep(choice: string): Promise<void> {
+    await this.press('Sleep timer');
+    await this.page.getByRole('menuitem', { name: choice }).click();
+  }
+
   /** To within a second. */
   async seek(seconds: number): Promise<void> {
     const slider = this.dock.getByRole('slider', { name: 'Seek' });

@@ -105,15 +105,17 @@ it('closes a dialog, then Now Playing, with Back', async () => {
   expect(page.url()).toBe(url);
 });
 
-it('shows Play after a pause from outside, and when another tab plays', async () => {
+it('shows Play after a pause from outside, and plays what another tab chooses', async () => {
   const dock = page.getByRole('region', { name: 'Player' });
   await page.evaluate(() => (window as unknown as { decks: HTMLAudioElement[] }).decks.forEach((deck) => deck.pause()));
   await dock.getByRole('button', { name: 'Play', exact: true }).click();
   await playsFor(page, 0.1);
   const other = await page.context().newPage();
   await other.goto(`${node.url}/album/${band.album_id}`);
+  await other.getByText('Sound is in another tab').waitFor();
   await button('Play A2 by Band', other).click();
-  await until('the first tab pauses', async () => (await playing(page)).paused);
+  await dock.getByText('A2').waitFor();
+  await playsFor(page, 0.1);
   await other.close();
 });
 

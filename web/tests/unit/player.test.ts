@@ -264,6 +264,12 @@ it('stays paused after a pause from outside, and follows a resume from outside',
   expect([player.playing, player.timeS]).toEqual([true, 10]);
 });
 
+it('stops when its last song is removed, instead of playing the one before', () => {
+  player.playEntry(3);
+  player.remove(3);
+  expect(heard()).toEqual([]);
+});
+
 it('pauses when iOS interrupts the audio graph', () => {
   contexts[0].state = 'interrupted';
   contexts[0].onstatechange!();

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Playback, Source } from '../../src/player/playback.svelte';
 import { emptyQueue, playAll, type Entry } from '../../src/player/queue';
 import type { Command, Session, SessionEntry } from '../../src/together/api';
-import { checked, feed, recover, split } from '../../src/together/backlog';
+import { checked, recover, split } from '../../src/together/backlog';
 import { SessionClock } from '../../src/together/clock';
 import { OutputMemory } from '../../src/together/memory';
 import { Output } from '../../src/together/output.svelte';
@@ -68,7 +68,6 @@ describe('the timeline', () => {
 
   it.each<[Command, number]>([
     [{ action: 'pause' }, 0],
-    [{ action: 'move', entry: 3, before: 1 }, 0],
     [{ action: 'seek', entry: 2, position_ms: 15_000 }, 5_000],
     [{ action: 'seek', entry: 1, position_ms: 15_000 }, 0],
     [{ action: 'skip', entry: 3, from: 2 }, 50_000],
@@ -118,22 +117,9 @@ describe('a queue longer than a session', () => {
   const { command, backlog } = split(queue, 12, 1e9);
   const loaded = command.songs!.map((id, at) => entry(1e9 + at, id));
 
-  it('is split without loss, and fed in order', () => {
+  it('is split without loss', () => {
     expect(command.songs![command.index!]).toBe('s1500');
-    const listed = [...backlog.sent.values()];
-    expect([...backlog.before, ...listed, ...backlog.after]).toEqual(queue.entries);
-    const fed = feed(backlog, { ...sessionOf(), entries: loaded }, listed, 2e9);
-    const [remove, add] = fed.commands;
-    expect([command.songs!.at(-1), add.songs![0]]).toEqual(['s2299', 's2300']);
-    expect(remove.entries).toEqual(loaded.slice(0, add.songs!.length).map(({ id }) => id));
-    expect([...fed.backlog.before, ...listed.slice(remove.entries!.length), ...fed.backlog.after]).toEqual(
-      queue.entries,
-    );
-  });
-  it('starts again from its first song only on repeat', () => {
-    const last = (repeat: 'all' | 'off') =>
-      feed({ ...backlog, after: [] }, { ...sessionOf({ repeat }), entries: loaded }, [], 2e9).commands.at(-1);
-    expect([last('all')!.songs![0], last('off')]).toEqual(['s0', undefined]);
+    expect([...backlog.before, ...backlog.sent.values(), ...backlog.after]).toEqual(queue.entries);
   });
   it('is found again after a reload', () => {
     expect(recover(queue, loaded)).toEqual(backlog);
@@ -342,6 +328,7 @@ describe('a following device', () => {
     output = new Output(programme, {
       playback: playback as unknown as Playback,
       sleep: { kind: 'off' },
+      fallsAsleep: () => false,
       announce() {},
     });
     playback.source = output;

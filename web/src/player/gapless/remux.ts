@@ -17,7 +17,17 @@ import {
 } from 'mediabunny';
 
 import { id3Size, itunesLength, lameLength, lastGranule } from './padding';
-import type { Segment } from './splicer';
+
+/** Bytes for a SourceBuffer. Times count from the start of the song's music. */
+export interface Segment {
+  bytes: Uint8Array<ArrayBuffer>;
+  /** Where the song's first segment starts; negative by the encoder delay. */
+  startS: number;
+  /** The exact length, once it is known. */
+  lengthS: number | null;
+  /** Has samples before 0 or after `lengthS` to cut off. */
+  trimmed: boolean;
+}
 
 const segmentS = 0.5;
 /** Decoders need the packets just before a position. */

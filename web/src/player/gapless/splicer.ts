@@ -3,17 +3,7 @@ import { audioUrl } from '../../api/client';
 import type { Song } from '../../api/types';
 import type { Entry } from '../queue';
 import { feedFor, splices } from './choice';
-
-/** Bytes for a SourceBuffer. Times count from the start of the song's music. */
-export interface Segment {
-  bytes: Uint8Array<ArrayBuffer>;
-  /** Where the song's first segment starts; negative by the encoder delay. */
-  startS: number;
-  /** The exact length, once it is known. */
-  lengthS: number | null;
-  /** Has samples before 0 or after `lengthS` to cut off. */
-  trimmed: boolean;
-}
+import type { Segment } from './remux';
 
 interface Part {
   entry: Entry;
