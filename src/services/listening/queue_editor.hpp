@@ -42,6 +42,8 @@ class QueueEditor {
   void remove_added_by(std::string_view user);
   core::Result<void> move(core::EntryId id, core::EntryId before);
   void shuffle(std::uint64_t seed);
+  /// An entry that the command does not name, such as a concurrent addition, stays behind its predecessor.
+  void arrange(const Command& command);
 
   void set_paused(const Command& command, bool paused);
   void seek(const Command& command);
