@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The user's open players, and the session with friends. -->
+  The user's open players. -->
 <script lang="ts">
   import Monitor from '@lucide/svelte/icons/monitor';
   import Phone from '@lucide/svelte/icons/smartphone';
@@ -8,8 +8,8 @@
   import Dialog from '../ui/Dialog.svelte';
   import Action from './Action.svelte';
   import type { Device } from './api';
-  import Friends from './Friends.svelte';
   import Row from './Row.svelte';
+  import TogetherButton from './TogetherButton.svelte';
   import type { Together } from './together.svelte';
 
   let { together }: { together: Together } = $props();
@@ -88,5 +88,5 @@
       onchange={({ currentTarget: field }) => (field.value = together.presence.name = rename(field.value))}
     /></label
   >
-  <Friends {together} />
+  <TogetherButton />
 </Dialog>

@@ -21,9 +21,7 @@
       {#if company}<Users size={18} />{:else}<Speaker size={18} />{/if}
       <p>
         {#if company}
-          <button
-            aria-haspopup="dialog"
-            onclick={() => openDialog(import('./Friends.svelte'), { together: together! })}
+          <button aria-haspopup="dialog" onclick={() => openDialog(import('./Friends.svelte'), { together: together! })}
             >{company}<Chevron size={16} /></button
           >
         {/if}

@@ -8,11 +8,11 @@ import type { Queue } from '../player/queue';
 import type { Shared, Sleep } from '../player/shared';
 import { attempt } from '../ui/attempt';
 import { toast } from '../ui/toasts.svelte';
-import { newId, type Command } from './api';
+import { entriesMax, newId, type Command } from './api';
 import { FollowedSession } from './followed.svelte';
 import { lastHeard } from './timeline';
 
-/** One tap of a guest on a long list must not fill the queue. */
+/** One tap of a guest on a long list must not fill the queue, so it also takes at most half of the room. */
 const guestSongsMax = 100;
 
 /** Turns what a person does in the player into commands of the followed session. */
@@ -51,13 +51,19 @@ export class SessionControls extends FollowedSession implements Shared {
   }
 
   async suggest(all: Song[]): Promise<void> {
-    const [songs, id] = [all.slice(0, guestSongsMax), newId()];
+    const room = entriesMax - this.session.entries.length + this.index;
+    const [songs, id] = [all.slice(0, Math.min(guestSongsMax, Math.max(1, room / 2))), newId()];
     this.songs.learn(songs);
     const command: Command = { action: 'add', id, songs: songs.map((song) => song.id), place: 'up_next' };
     if (!(await attempt(() => this.send(command)))) return;
     const playNow = { label: t('together.play_now'), run: () => player.playEntry(id) };
+    const undo = (): void => {
+      const entries = songs.map((_, at) => id + at).filter((key) => this.mayRemove(key));
+      if (entries.length > 0) void attempt(() => this.send({ action: 'remove', entries }));
+    };
     toast(
       t('together.added', { n: songs.length }),
+      this.mayRemove(id + songs.length - 1) ? { label: t('action.undo'), run: undo } : undefined,
       this.mayControl && this.session.entries[this.index]?.id !== id ? playNow : undefined,
     );
   }

@@ -58,6 +58,8 @@ function soundOf(together: Together): Status | null {
   if (!together.presence.connected) return { text: t('devices.disconnected'), actions: [] };
   if (followed.isOutput && !followed.sounds && !together.presence.tabs.alone)
     return { text: t('devices.other_tab'), actions: [] };
+  if (!followed.listens && !followed.session.participants.some(({ device, online }) => device && online))
+    return { text: t('devices.no_output'), actions: [] };
   if (followed.isOutput || !followed.listens) return null;
   const actions = [{ label: t('devices.play_here'), run: () => together.playHere() }];
   const device = followed.outputDevice;

@@ -357,7 +357,7 @@ it('keeps a guest’s speaker playing when their phone joins and leaves', async 
   await phone.page.goto(link);
   await phone.button('Only add songs').click();
   await phone.strip.getByText('Playing on').waitFor();
-  await phone.choose('Leave session');
+  await phone.button('Leave', phone.strip).click();
   await laptop.press('Next');
   await sounds(speaker.page, 'Two');
   expect((await session()).participants[1].device).toBe(participants[1].device);
@@ -408,7 +408,8 @@ it('obeys what a remote control did while its output was offline', async () => {
 it('keeps what the listener chooses while the queue is on its way into the session', async () => {
   await download();
   await node.whileFrozen(async () => {
-    await Promise.all([laptop.page.waitForRequest(/commands/), laptop.choose('Listen together')]);
+    const start = () => laptop.inSession((dialog) => laptop.button('Start session', dialog).click());
+    await Promise.all([laptop.page.waitForRequest(/commands/), start()]);
     await laptop.tap('Three');
     await sounds(laptop.page, 'Three');
   });

@@ -92,7 +92,10 @@ export class Listener {
 
   /** Taps a song of the timecode album on the current page. */
   tap(title: string): Promise<void> {
-    return this.button(`Play ${title} by Clock`, this.page.getByRole('main')).click();
+    return this.page
+      .getByRole('main')
+      .getByRole('button', { name: new RegExp(`^(Play|Add) ${title} by Clock$`) })
+      .click();
   }
 
   async enqueue(title: string, how: 'Play next' | 'Add to queue'): Promise<void> {
@@ -131,10 +134,21 @@ export class Listener {
     return this.inDevices((dialog) => this.button(name, dialog).click());
   }
 
+  /** Opens the session's dialog through Devices, which a phone has on every page too. */
+  async inSession<T>(action: (dialog: Locator) => Promise<T>): Promise<T> {
+    await this.button('Devices').click();
+    await this.button('Listen together', this.page.getByRole('dialog')).click();
+    const dialog = this.page.getByRole('dialog', { name: 'Listen together' });
+    const result = await action(dialog);
+    await this.button('Close', dialog).click();
+    await dialog.waitFor({ state: 'detached' });
+    return result;
+  }
+
   /** Opens the session to friends, and resolves to its link. */
   invite(): Promise<string> {
-    return this.inDevices(async (dialog) => {
-      await this.button('Listen together', dialog).click();
+    return this.inSession(async (dialog) => {
+      await this.button('Start session', dialog).click();
       return dialog.getByRole('textbox', { name: 'Link' }).inputValue();
     });
   }

@@ -4,7 +4,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
 import type { Song } from '../../src/api/types';
-import { launch } from './browser';
+import { launch, visitor } from './browser';
 import { inspect, phone } from './inspect';
 import { Account, Listener } from './listener';
 import { KadenzaNode, tone } from './node';
@@ -50,7 +50,7 @@ it('lets a friend join from Home, hear the same song, add one, and return to the
   await ana.press('Next');
   await Promise.all([sounds(ana.page, 'Four'), sounds(bo.page, 'Four')]);
 
-  await bo.choose('Leave session');
+  await bo.button('Leave', bo.strip).click();
   await expect.poll(() => bo.queued()).toEqual(titles);
   await bo.press('Play');
   await Promise.all([sounds(ana.page, 'Four'), sounds(bo.page, 'Three')]);
@@ -67,6 +67,15 @@ it('pauses only the device that gets a phone call', async () => {
   expect(await sound(bo.page)).toBeNull();
   await bo.button('Rejoin').click();
   await sounds(bo.page, 'Four', 71);
+});
+
+it('tells a stranger where the link leads and whom to ask', async () => {
+  const { context, page } = await visitor(browser, phone);
+  await page.goto(link);
+  await page.getByText('Sign in to join ana’s listening session').waitFor();
+  await page.getByText('No account? Ask ana').waitFor();
+  await inspect(page, 'sign_in_to_session');
+  await context.close();
 });
 
 it('lets a guest join by the link only to add songs, and counts plays for those who heard them', async () => {
@@ -94,20 +103,54 @@ it('lets a guest join by the link only to add songs, and counts plays for those 
 });
 
 it('lets the host allow only adding, remove a guest, and end the session', async () => {
-  await ana.inDevices(async (dialog) => {
-    await dialog.getByRole('checkbox', { name: 'Guests can only add songs' }).click();
-    await inspect(ana.page, 'devices');
-  });
+  await ana.page.setViewportSize(phone.viewport!);
+  await ana.visit('/');
+  await ana.button('Listen together', ana.page.getByRole('main')).click();
+  const dialog = ana.page.getByRole('dialog', { name: 'Listen together' });
+  await dialog.getByRole('textbox', { name: 'Link' }).waitFor();
+  const [end, close] = await Promise.all(
+    ['End session', 'Close'].map((name) => ana.button(name, dialog).boundingBox()),
+  );
+  expect(end!.y).toBeGreaterThan(0);
+  expect(end!.y + end!.height).toBeLessThan(close!.y);
+  await inspect(ana.page, 'session');
+  await dialog.getByRole('checkbox', { name: 'Guests can only add songs' }).click();
+  await ana.button('Close', dialog).click();
+  await inspect(ana.page, 'hosting');
+  await ana.page.setViewportSize({ width: 1280, height: 720 });
+  await ana.button('Listen together', ana.page.getByRole('banner')).waitFor();
+  await ana.visit(album);
   await expect.poll(() => bo.button('Next', bo.dock).isDisabled()).toBe(true);
   await bo.visit(album);
   await bo.tap('Three');
   await expect.poll(() => ana.queued()).toEqual(['One', 'Three', 'Two', 'Three', 'Four']);
 
-  await Promise.all([cy.page.getByText('The host removed you').first().waitFor(), ana.choose('Remove cy')]);
+  await cy.visit(album);
+  await cy.button('Add').waitFor();
+  for (const name of ['Play', 'Pause']) await expect.poll(() => cy.button(name).count()).toBe(0);
+  await cy.button('Add').click();
+  await expect.poll(() => ana.queued()).toEqual(['One', 'Three', ...titles, 'Two', 'Three', 'Four']);
+  await inspect(cy.page, 'added');
+  await cy.button('Undo').last().click();
+  await expect.poll(() => ana.queued()).toEqual(['One', 'Three', 'Two', 'Three', 'Four']);
+
+  await cy.button('Add').click();
+  await expect.poll(() => ana.queued()).toHaveLength(9);
+  await bo.tap('Four');
+  await expect
+    .poll(async () => (await ana.queued()).slice(0, 6))
+    .toEqual(['One', 'Three', 'One', 'Four', 'Two', 'Three']);
+
+  await ana.strip.getByRole('button').first().click();
+  await inspect(ana.page, 'session');
+  await Promise.all([cy.page.getByText('The host removed you').first().waitFor(), ana.button('Remove cy').click()]);
+  await ana.button('Close', dialog).click();
+  await expect.poll(() => ana.queued()).toEqual(['One', 'Three', 'Four', 'Two', 'Three', 'Four']);
   await cy.page.goto(link);
   await cy.page.getByRole('main').getByText('The host removed you').waitFor();
 
-  await Promise.all([bo.page.getByText('This session has ended').first().waitFor(), ana.choose('End session')]);
+  const ends = ana.inSession((dialog) => ana.button('End session', dialog).click());
+  await Promise.all([bo.page.getByText('This session has ended').first().waitFor(), ends]);
   await fallsSilent(bo.page);
   await expect.poll(() => bo.queued()).toEqual(titles);
   await sounds(ana.page, 'One');
