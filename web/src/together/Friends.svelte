@@ -59,15 +59,6 @@
   </div>
   {#if session?.open}
     {@const { host, add_only } = session}
-    {#if host === me}
-      {#await linkTo(me) then value}<CopyField label={t('together.link')} {value} qr />{/await}
-      <Switch
-        label={t('together.add_only')}
-        about={t('together.add_only.about')}
-        checked={add_only}
-        onchange={(add_only) => attempt(() => together.send({ action: 'open', add_only }))}
-      />
-    {:else if add_only}<p class="muted">{t('together.add_only.notice')}</p>{/if}
     <ul aria-label={t('together.participants')}>
       {#each session.participants as { user, device, online } (user)}
         {@const doing = t(`together.state.${!online ? 'away' : device ? 'listening' : 'adding'}`)}
@@ -87,5 +78,14 @@
         </Row>
       {/each}
     </ul>
+    {#if host === me}
+      {#await linkTo(me) then value}<CopyField label={t('together.link')} {value} qr />{/await}
+      <Switch
+        label={t('together.add_only')}
+        about={t('together.add_only.about')}
+        checked={add_only}
+        onchange={(add_only) => attempt(() => together.send({ action: 'open', add_only }))}
+      />
+    {:else if add_only}<p class="muted">{t('together.add_only.notice')}</p>{/if}
   {/if}
 </Dialog>
