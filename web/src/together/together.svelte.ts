@@ -233,7 +233,8 @@ export class Together implements Place {
     const started = others.find(({ id, playing }) => playing && !this.#playing.includes(id));
     this.#playing = others.filter(({ playing }) => playing).map(({ id }) => id);
     const output = followed?.outputDevice ?? this.devices.find(({ id }) => id === device);
-    const isFree = host === user && !player.audible && !output?.playing;
+    // The list may be late about this device, which only the leading tab knows better.
+    const isFree = host === user && !player.audible && (!output?.playing || (output.id === device && this.leads));
     this.#awaited = isFree ? (started?.id ?? this.#awaited) : undefined;
     if (isFree && started && !started.following && !open)
       sendCommand(user, { action: 'attach', device: started.id }).catch(() => {});
