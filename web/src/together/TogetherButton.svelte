@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  Opens the session with friends. A phone's top bar has no room for it, so there it is on Home. -->
+  Opens the session with friends. A narrow top bar has no room for it, so there it is on Home. -->
 <script lang="ts">
   import Users from '@lucide/svelte/icons/users';
   import { t } from '../i18n/index.svelte';
@@ -26,12 +26,12 @@
   .narrow {
     margin-top: 16px;
   }
-  @media (max-width: 699px) {
+  @media (max-width: 1199px) {
     .wide {
       display: none;
     }
   }
-  @media (min-width: 700px) {
+  @media (min-width: 1200px) {
     .narrow {
       display: none;
     }
