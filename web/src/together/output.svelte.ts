@@ -299,6 +299,8 @@ export class Output implements Source {
     const [{ entries, session, decides }, { index }] = [this.programme, this.#own];
     if (!this.player.fallsAsleep()) return this.#sitOut();
     const next = afterSkip({ entries, index, repeat: session.timeline.repeat }) ?? index;
+    // Play would start the ended element again.
+    this.#entry = null;
     if (decides) this.programme.moveTo({ index: next, positionMs: 0 }, true);
     else this.#playback.pause();
   }

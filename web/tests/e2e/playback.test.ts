@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
 import type { ArtistDetail, Song } from '../../src/api/types';
 import { loaded } from './axe';
-import { launch, listen, playing, playsFor, signIn, visitor } from './browser';
+import { launch, listen, playsFor, signIn, visitor } from './browser';
 import { Cluster } from './cluster';
 import { encodeAs } from './encode';
 import { inspect, phone } from './inspect';

@@ -328,7 +328,7 @@ describe('a following device', () => {
     output = new Output(programme, {
       playback: playback as unknown as Playback,
       sleep: { kind: 'off' },
-      fallsAsleep: () => false,
+      fallsAsleep: () => true,
       announce() {},
     });
     playback.source = output;
@@ -442,6 +442,16 @@ describe('a following device', () => {
       Object.assign(programme, { sole: true, decides: true });
       run(1_000);
       expect([programme.session.timeline.paused, cursor().index]).toEqual([false, 1]);
+    });
+
+    it('starts the next song after a sleep timer has stopped at the end of one', () => {
+      run(49_400);
+      output.ended();
+      run(5_000);
+      expect([playback.playing, cursor()]).toEqual([false, { index: 1, positionMs: 0 }]);
+      programme.moveTo(cursor(), false);
+      run(100);
+      expect([playback.playing, output.entry()?.key]).toEqual([true, 2]);
     });
 
     it('goes on from its place after sleep', () => {
