@@ -25,7 +25,7 @@ class CommandRun {
       : command_(command), context_(context), document_(document), next_(next) {}
 
   Result<void> run() {
-    KADENZA_TRY_VOID(state_.check_access(context_.who, context_.host, context_.now));
+    KADENZA_TRY_VOID(state_.check_access(context_.who, context_.host, open_));
     KADENZA_TRY(const bool retried, is_retry());
     if (retried) return {};
     if (!account_.empty()) KADENZA_TRY_VOID(check_guest());
@@ -33,6 +33,9 @@ class CommandRun {
     if (!open_ && state_.opening.id() != 0) close();
     if (state_.release.hides_list() && command_.action != Action::kRelease) settle_release();
     KADENZA_TRY_VOID(apply());
+    // Without a record, every command would count as sound.
+    if (command_.action == Action::kOpen || (open_ && (context_.sounds || !state_.sounded)))
+      record_sound(document_, context_.now, next_);
 
     auto commands = state_.commands;
     if (commands.ids_size() >= kRememberedCommands) commands.mutable_ids()->erase(commands.ids().begin());
@@ -66,6 +69,7 @@ class CommandRun {
     if (state_.guest(account_) == nullptr)
       return core::fail(Errc::kForbidden, core::message("listening_not_joined", "Join the session first."));
     if (!state_.opening.add_only() || action == Action::kAdd || action == Action::kVolume) return {};
+    if (action == Action::kSleep) return {};
     if (action == Action::kRemove && removes_own_entries()) return {};
     return core::fail(Errc::kForbidden,
                       core::message("listening_add_only",
@@ -117,6 +121,7 @@ class CommandRun {
         break;
       case Action::kLeave:
         drop_participant(account_);
+        if (!account_.empty()) queue_.remove_added_by(context_.who.login());
         break;
       case Action::kOpen:
         open();
@@ -131,6 +136,13 @@ class CommandRun {
       case Action::kRelease:
         release();
         break;
+      case Action::kArrange:
+        queue_.arrange(command_);
+        set_unshuffled(state_.anchor.list());
+        break;
+      case Action::kSleep:
+        set_sleep();
+        break;
     }
     return {};
   }
@@ -138,6 +150,7 @@ class CommandRun {
   Result<void> load() {
     // A device's own queue has its own Up next, and what the session still has is from an earlier time.
     queue_.load(command_, context_.entries, open_ || command_.device.empty());
+    set_unshuffled(command_.id);
     if (command_.device.empty()) return {};
     if (account_.empty()) drop("attach");
     return choose_output();
@@ -148,6 +161,22 @@ class CommandRun {
     stored::AppList app;
     app.set_list(state_.anchor.list());
     put("app", app);
+    drop("unshuffled");
+  }
+
+  void set_unshuffled(std::uint64_t list) {
+    if (!command_.unshuffled) return drop("unshuffled");
+    stored::Unshuffled order;
+    order.set_list(list);
+    order.mutable_entries()->Add(command_.unshuffled->begin(), command_.unshuffled->end());
+    put("unshuffled", order);
+  }
+
+  void set_sleep() {
+    stored::Sleep sleep;
+    sleep.set_time(listeners::milliseconds_of(command_.sleep.at));
+    sleep.set_after_song(command_.sleep.after_song);
+    put("sleep/" + account_, sleep);
   }
 
   Result<void> add() {
@@ -195,10 +224,11 @@ class CommandRun {
 
   Result<void> remove_guest() {
     if (!open_) return session_not_open();
-    if (context_.target == context_.host.key())
+    if (context_.target.key() == context_.host.key())
       return core::fail(Errc::kInvalidArgument, "The host cannot be removed. End the session instead.");
-    document_.fields.put("removed/" + context_.target, std::to_string(state_.opening.id()), next_());
-    drop_participant(context_.target);
+    document_.fields.put("removed/" + context_.target.key(), std::to_string(state_.opening.id()), next_());
+    drop_participant(context_.target.key());
+    queue_.remove_added_by(context_.target.login());
     return {};
   }
 
@@ -233,6 +263,7 @@ class CommandRun {
     release.set_hides_list(true);
     put("release", release);
     drop("volume/");
+    drop("sleep/");
   }
 
   /// Makes the outcome of a release permanent, so that this command cannot change it.
@@ -240,6 +271,7 @@ class CommandRun {
     if (state_.queue_hidden) {
       queue_.write_as_read();
       drop("app");
+      drop("unshuffled");
     }
     auto settled = state_.release;
     settled.set_hides_list(false);
@@ -249,6 +281,7 @@ class CommandRun {
   void drop_participant(const std::string& account) {
     drop("output/" + account);
     drop("volume/" + account);
+    drop("sleep/" + account);
   }
   void drop(std::string_view field) {
     if (document_.fields.find(field) != nullptr) document_.fields.remove(field, next_());
@@ -262,7 +295,7 @@ class CommandRun {
   Document& document_;
   const NextStamp& next_;
   const SessionState state_ = read_session(document_);
-  const bool open_ = state_.is_open(context_.host, context_.now);
+  const bool open_ = state_.is_open(context_.host, context_.now, context_.sounds);
   /// As in the names of fields: empty for the host.
   const std::string account_ = context_.who.key() == context_.host.key() ? "" : context_.who.key();
   QueueEditor queue_{state_, context_.now, document_, next_};

@@ -1,14 +1,15 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The user's open players, and the session with friends. -->
+  The user's open players. -->
 <script lang="ts">
   import Monitor from '@lucide/svelte/icons/monitor';
   import Phone from '@lucide/svelte/icons/smartphone';
+  import { rename } from '../account/device';
   import { t } from '../i18n/index.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import Action from './Action.svelte';
   import type { Device } from './api';
-  import Friends from './Friends.svelte';
   import Row from './Row.svelte';
+  import TogetherButton from './TogetherButton.svelte';
   import type { Together } from './together.svelte';
 
   let { together }: { together: Together } = $props();
@@ -79,5 +80,13 @@
   {#if others.length === 0}<p class="muted">
       {t(together.presence.connected ? 'devices.none' : 'devices.disconnected')}
     </p>{/if}
-  <Friends {together} />
+  <label class="field"
+    >{t('devices.name')}<input
+      class="input"
+      value={together.presence.name}
+      maxlength="40"
+      onchange={({ currentTarget: field }) => (field.value = together.presence.name = rename(field.value))}
+    /></label
+  >
+  <TogetherButton />
 </Dialog>

@@ -7,12 +7,14 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "services/documents/edit.hpp"
 #include "services/listeners/erased_accounts.hpp"
+#include "services/listeners/fields.hpp"
 #include "support/manual_clock.hpp"
 
 namespace kadenza::services::listening {
@@ -37,8 +39,12 @@ class SessionCommands : public ::testing::Test {
     ++writer;
     clock.elapsed += 1ms;
     if (command.id == 0) command.id = writer * 10'000;
-    CommandContext context{
-        .who = {user}, .host = {"ana"}, .now = clock.wall_now(), .target = command.user, .online = online};
+    CommandContext context{.who = {user},
+                           .host = {"ana"},
+                           .now = clock.wall_now(),
+                           .target = {command.user},
+                           .online = online,
+                           .sounds = sounds};
     for (const char letter : songs) {
       core::SongId song;
       song.bytes[0] = static_cast<std::uint8_t>(letter);
@@ -89,6 +95,7 @@ class SessionCommands : public ::testing::Test {
   Document document;
   crdt::Writer writer = 0;
   std::set<std::string> online;
+  bool sounds = true;
 };
 
 TEST_F(SessionCommands, PauseSeekAndTheEndOfTheQueue) {
@@ -115,6 +122,47 @@ TEST_F(SessionCommands, RepeatWrapsAndSurvivesEdits) {
   apply({.action = kRemove, .entries = {id('x')}});
   apply({.action = kRepeat, .repeat = core::Repeat::kOne});
   EXPECT_EQ(playing_after(43s), "a3");
+}
+
+TEST_F(SessionCommands, ArrangeKeepsThePlaceAndWhatItDoesNotName) {
+  clock.elapsed += 14s;
+  apply({.action = kAdd}, "x");
+  apply({.action = kArrange, .entries = {id('b'), 77, id('c'), id('a')}, .up_next_entries = {id('c')}});
+  EXPECT_EQ(queue() + ' ' + playing(), "bxca b4");
+  apply({.action = kLoad}, "de");
+  EXPECT_EQ(queue(), "dxce");
+  apply({.action = kArrange, .entries = {id('d'), id('x')}});
+  apply({.action = kLoad}, "f");
+  EXPECT_EQ(queue(), "fc");
+}
+
+TEST_F(SessionCommands, TheOrderBeforeAShuffleBelongsToItsList) {
+  const std::vector order{id('a'), id('b'), id('c')};
+  const core::SessionCommand shuffle{
+      .action = kArrange, .entries = {id('a'), id('c'), id('b')}, .unshuffled = order};
+  const auto version = read_session(document).queue_version;
+  apply({.action = kArrange, .entries = order, .unshuffled = order});
+  EXPECT_EQ(read_session(document).unshuffled, order);
+  EXPECT_NE(read_session(document).queue_version, version);
+  apply({.action = kArrange, .entries = order});
+  EXPECT_FALSE(read_session(document).unshuffled);
+  concurrently([&] { apply({.action = kLoad}, "de"); }, [&] { apply(shuffle); });
+  EXPECT_FALSE(read_session(document).unshuffled);
+  apply({.action = kLoad, .id = 5, .unshuffled = {{6, 5}}}, "fg");
+  EXPECT_EQ(read_session(document).unshuffled, (std::vector{id('g'), id('f')}));
+}
+
+TEST_F(SessionCommands, EachUserHasASleepTimerThatFollowsTheSound) {
+  apply({.action = kOpen, .add_only = true});
+  apply({.action = kSleep, .sleep = {.after_song = true}});
+  apply({.action = kOutput, .device = "kitchen"});
+  const auto time = std::chrono::floor<std::chrono::milliseconds>(clock.wall_now() + 1h);
+  EXPECT_FALSE(error_of("bea", {.action = kSleep, .sleep = {.at = time}}));
+  EXPECT_TRUE(read_session(document).host.sleep.after_song);
+  EXPECT_EQ(read_session(document).guests.at(0).sleep.at, time);
+  apply({.action = kEnd});
+  apply({.action = kRelease, .device = "kitchen"});
+  EXPECT_FALSE(read_session(document).host.sleep.after_song);
 }
 
 TEST_F(SessionCommands, TheCurrentSongPlaysOnWhenTheQueueChangesBeforeIt) {
@@ -182,6 +230,67 @@ TEST_F(SessionCommands, AddOnlyGuestsWaitInLineAndRemoveOnlyTheirOwnSongs) {
   EXPECT_FALSE(error_of("bea", {.action = kAdd, .place = Place::kNext}, "yz"));
   EXPECT_FALSE(error_of("bea", {.action = kRemove, .entries = {id('y')}}));
   EXPECT_EQ(queue(), "axzbc");
+}
+
+TEST_F(SessionCommands, PeopleTakeTurnsInUpNext) {
+  for (const auto* guest : {"carl", "dan"}) error_of(guest, {.action = kOutput});
+  error_of("bea", {.action = kAdd}, "12345");
+  error_of("carl", {.action = kAdd}, "x");
+  error_of("carl", {.action = kAdd}, "y");
+  EXPECT_EQ(queue(), "a1x2y345bc");
+  apply({.action = kAdd}, "PQ");
+  EXPECT_EQ(queue(), "a1xP2yQ345bc");
+
+  apply({.action = kSkip, .entry = id('3')});
+  error_of("dan", {.action = kAdd}, "!");
+  EXPECT_TRUE(queue().ends_with("3!45bc")) << queue();
+  EXPECT_EQ(playing_after(12s), "!2");
+  error_of("dan", {.action = kAdd}, "?");
+  EXPECT_TRUE(queue().ends_with("3!4?5bc")) << queue();
+  EXPECT_EQ(playing(), "!2");
+
+  apply({.action = kEnd});
+  apply({.action = kAdd}, "R");
+  EXPECT_TRUE(queue().ends_with("3!4?5Rbc")) << queue();
+}
+
+TEST_F(SessionCommands, WaitingSongsGoWithTheirGuest) {
+  error_of("carl", {.action = kOutput});
+  error_of("bea", {.action = kAdd}, "123");
+  error_of("carl", {.action = kAdd}, "xyz");
+  EXPECT_EQ(playing_after(32s), "22");
+  apply({.action = kRemoveGuest, .user = "bea"});
+  EXPECT_EQ(queue() + ' ' + playing(), "a1x2yzbc 22");
+  apply({.action = kRepeat, .repeat = core::Repeat::kAll});
+  EXPECT_FALSE(error_of("carl", {.action = kLeave}));
+  apply({.action = kLeave});
+  EXPECT_EQ(queue() + ' ' + playing(), "a12bc 22");
+}
+
+TEST_F(SessionCommands, AGuestsCommandsDoNotKeepASilentSessionOpen) {
+  sounds = false;
+  clock.elapsed += kOpenAfterLastSound - 1min;
+  EXPECT_FALSE(error_of("bea", {.action = kAdd}, "x"));
+  clock.elapsed += 1min;
+  EXPECT_EQ(error_of("bea", {.action = kAdd}, "y"), Errc::kNotFound);
+  apply({.action = kOpen});
+  EXPECT_TRUE(read_session(document).guests.empty());
+  EXPECT_FALSE(error_of("bea", {.action = kOutput}));
+}
+
+TEST_F(SessionCommands, AnOlderNodesOpeningCountsFromItsCommand) {
+  sounds = false;
+  clock.elapsed += 2h;
+  auto commands = read_session(document).commands;
+  commands.set_time(listeners::milliseconds_of(clock.wall_now()));
+  const auto reopen = [&](Document& target, const NextStamp& next) {
+    target.fields.put("opening", read_session(target).opening.SerializeAsString(), next());
+    target.fields.put("commands", commands.SerializeAsString(), next());
+    return core::Result<void>();
+  };
+  ASSERT_TRUE(documents::apply_edit(document, reopen, ++writer, clock.wall_now()));
+  EXPECT_FALSE(read_session(document).is_open({"ana"}, clock.wall_now() + kOpenAfterLastSound, false));
+  EXPECT_FALSE(error_of("bea", {.action = kAdd}, "x"));
 }
 
 TEST_F(SessionCommands, ARemovedGuestStaysOutUntilTheNextOpening) {
@@ -318,8 +427,8 @@ TEST_F(SessionCommands, AnOpeningLapsesADayAfterTheLastCommand) {
 
 TEST_F(SessionCommands, ADocumentThatAJoinGaveToAnotherAccountIsClosed) {
   const auto state = read_session(document);
-  EXPECT_TRUE(state.is_open({"ana"}, clock.wall_now()));
-  EXPECT_FALSE(state.is_open({.user = "ana", .account_id = "other"}, clock.wall_now()));
+  EXPECT_TRUE(state.is_open({"ana"}, clock.wall_now(), true));
+  EXPECT_FALSE(state.is_open({.user = "ana", .account_id = "other"}, clock.wall_now(), true));
 }
 
 TEST_F(SessionCommands, ItIsErasedWithItsHost) {
