@@ -3,6 +3,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 
 import { compressed } from './tools/compressed';
+import { firstMessages } from './tools/first_messages';
 import { serverMessages } from './tools/server_messages';
 import { serviceWorker } from './tools/service_worker';
 
@@ -12,7 +13,7 @@ const node = process.env.KADENZA_NODE ?? 'http://127.0.0.1:4747';
 export default defineConfig({
   // URLs are relative to <base href>, which is not "/" behind a reverse proxy with a path prefix.
   base: './',
-  plugins: [svelte(), serverMessages(), serviceWorker({ entry: 'src/worker/sw.ts', file: 'sw.js' }), compressed()],
+  plugins: [svelte(), serverMessages(), firstMessages('src/main.ts'), serviceWorker({ entry: 'src/worker/sw.ts', file: 'sw.js' }), compressed()],
   build: { target: 'es2022', assetsInlineLimit: 0, modulePreload: { polyfill: false } },
   server: { proxy: { '/api': node } },
 });

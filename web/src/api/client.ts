@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { serverText } from '../i18n/server';
+import { serverText, serverTexts } from '../i18n/server';
 import type * as api from './types';
 
 /** A request that failed: `code` is the node's, or "unreachable" when no node answered. */
@@ -38,6 +38,7 @@ export const replication = { report: (() => {}) as (replicated: boolean) => void
 export async function problemOf(response: Response): Promise<ApiError> {
   const retryAfter = Number(response.headers.get('Retry-After') ?? NaN);
   const problem = (await response.json().catch(() => ({}))) as Partial<api.Problem>;
+  if (problem.message_id) await serverTexts.load();
   return new ApiError(
     problem.code ?? `http_${response.status}`,
     response.status,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { preferences } from '../preferences.svelte';
 import type { Messages } from './en';
-import { setServerTexts } from './server';
+import { serverTexts, setServerTexts } from './server';
 
 export const languages = { en: 'English', es: 'Español' } as const;
 export type Language = keyof typeof languages;
@@ -9,6 +9,12 @@ export type Language = keyof typeof languages;
 const load: Record<Language, () => Promise<{ messages: Messages }>> = {
   en: () => import('./en'),
   es: () => import('./es'),
+};
+
+/** Only the messages that the first bundle names. */
+const loadFirst: typeof load = {
+  en: () => import('./en?first'),
+  es: () => import('./es?first'),
 };
 
 /** The first language of the browser that there are words for. Pure. */
@@ -27,15 +33,35 @@ export function language(): Language {
   return current;
 }
 
-export async function speak(wanted: Language): Promise<void> {
-  const [own, server] = await Promise.all([load[wanted](), wanted === 'es' ? import('../../../po/es.po') : { default: {} }]);
-  setServerTexts(server.default);
-  messages = own.messages;
+let latest: Language | undefined;
+let complete: Promise<void> | undefined;
+
+function show(wanted: Language, texts: Messages): void {
+  messages = texts;
   current = wanted;
   document.documentElement.lang = wanted;
 }
 
-export const startLanguage = () => speak(chosenLanguage(preferences.language, navigator.languages));
+export function speak(wanted: Language): Promise<void> {
+  latest = wanted;
+  return (complete = Promise.all([load[wanted](), wanted === 'es' ? import('../../../po/es.po') : { default: {} }]).then(([own, server]) => {
+    if (wanted !== latest) return;
+    setServerTexts(server.default);
+    show(wanted, own.messages);
+  }));
+}
+
+export async function startLanguage(): Promise<void> {
+  const wanted = chosenLanguage(preferences.language, navigator.languages);
+  show(wanted, (await loadFirst[wanted]()).messages);
+  serverTexts.load = () => withTexts(undefined).catch(() => {});
+}
+
+/** Wrap every dynamic import of code that shows messages: the first view loads only its own. */
+export async function withTexts<T>(module: T): Promise<Awaited<T>> {
+  const [loaded] = await Promise.all([module, complete?.catch(() => speak(current)) ?? speak(current)]);
+  return loaded;
+}
 
 type Plural = { one: string; other: string };
 

@@ -13,6 +13,7 @@
   import { remember } from '../router.svelte';
   import { live } from '../together/live.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
+  import { holdScriptsUntil } from '../ui/first_view.svelte';
   import Grid from '../ui/Grid.svelte';
   import Hero from '../ui/Hero.svelte';
   import Lazy from '../ui/Lazy.svelte';
@@ -31,6 +32,7 @@
   const random = new Answer(() => api.albums({ order: 'random', seed: dice.seed, limit: randomCount }));
   const played = (['recent', 'frequent'] as const).map((order) => ({ order, answer: new Answer(() => ranked('albums', order, randomCount)) }));
   const first = $derived(newest.value?.items[0]);
+  holdScriptsUntil(() => newest.value ?? newest.error);
 
   function roll() {
     dice.seed += 1;

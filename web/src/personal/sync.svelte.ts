@@ -5,6 +5,7 @@ import { untrack } from 'svelte';
 import { ownName } from '../account/device';
 import { access } from '../api/client';
 import { reportPlaying, reportStopped, savedQueue, saveQueue, type SavedQueue } from '../api/personal';
+import { withTexts } from '../i18n/index.svelte';
 import { connection } from '../library/connection.svelte';
 import { startDownloadSync } from '../library/download_sync.svelte';
 import { learnNodes } from '../library/other_nodes';
@@ -13,6 +14,7 @@ import { session } from '../session.svelte';
 import { station } from '../stations/station.svelte';
 import { live } from '../together/live.svelte';
 import { closeDialog } from '../ui/dialogs.svelte';
+import { afterFirstView } from '../ui/first_view.svelte';
 import { annotations } from './annotations.svelte';
 import { PlayCounter, recordPlay, sendPlays } from './plays';
 
@@ -61,8 +63,8 @@ function writeQueue(closing = false): void {
 
 /** A session that is rejoined sets the restored queue aside, so the queue comes first. */
 async function openPlayer(user: string, closed: AbortSignal): Promise<void> {
-  await player.open(user);
-  live.parts = await import('../together').catch(() => undefined);
+  await Promise.all([player.open(user), afterFirstView()]);
+  live.parts = await withTexts(import('../together')).catch(() => undefined);
   if (!closed.aborted) live.parts?.start(user, closed);
 }
 

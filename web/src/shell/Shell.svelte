@@ -2,7 +2,7 @@
   What stands around every page. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { t } from '../i18n/index.svelte';
+  import { t, withTexts } from '../i18n/index.svelte';
   import { connection } from '../library/connection.svelte';
   import Unreachable from '../library/Unreachable.svelte';
   import { startSync } from '../personal/sync.svelte';
@@ -12,6 +12,7 @@
   import { station } from '../stations/station.svelte';
   import { live } from '../together/live.svelte';
   import { currentDialog } from '../ui/dialogs.svelte';
+  import { afterFirstView } from '../ui/first_view.svelte';
   import Lazy from '../ui/Lazy.svelte';
   import { roomy } from '../ui/screen';
   import Toasts from '../ui/Toasts.svelte';
@@ -28,7 +29,7 @@
   const dialog = $derived(currentDialog());
 
   let parts = $state.raw<typeof import('../browsing')>();
-  const loadParts = () => parts ?? import('../browsing').then((loaded) => (parts = loaded), () => {});
+  const loadParts = () => parts ?? withTexts(import('../browsing')).then((loaded) => (parts = loaded), () => {});
   $effect(() => {
     if (player.song) void loadParts();
   });
@@ -59,7 +60,7 @@
   {#if live.parts}<live.parts.SessionBar />{/if}
   {#if !connection.reachable}<p class="offline" role="status"><Unreachable /></p>
   {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
-  {#if session.isAdmin}{#await import('../safety/Banner.svelte').catch(() => null) then banner}{#if banner}<banner.default />{/if}{/await}{/if}
+  {#if session.isAdmin}{#await afterFirstView().then(() => withTexts(import('../safety/Banner.svelte'))).catch(() => null) then banner}{#if banner}<banner.default />{/if}{/await}{/if}
   <main id="main" tabindex="-1" class:docked={player.song || station.current}>{@render children()}</main>
 </div>
 {#if parts && queueShown}<parts.QueuePanel onclose={() => (queueWanted = false)} />{/if}

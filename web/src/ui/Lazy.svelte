@@ -3,13 +3,14 @@
 <script lang="ts">
   import type { Component } from 'svelte';
   import { ApiError } from '../api/client';
+  import { withTexts } from '../i18n/index.svelte';
   import States from './States.svelte';
 
   type Values = Record<string, unknown>;
   let { load, values = {} }: { load: () => Promise<{ default: unknown }>; values?: Values } = $props();
 </script>
 
-{#await load()}
+{#await withTexts(load())}
   <States loading />
 {:then module}
   {@const Page = module.default as Component<Values>}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import type { Component } from 'svelte';
 
+import { withTexts } from '../i18n/index.svelte';
 import { attempt } from './attempt';
 
 type Props = Record<string, unknown>;
@@ -16,7 +17,9 @@ export function closeDialog(): void {
 
 /** Loads a dialog's code and shows it in place of the current one. */
 export function openDialog<P extends object>(module: Promise<{ default: Component<P> }>, props: NoInfer<P>): void {
-  void attempt(async () => (current = { Dialog: (await module).default as Component<Props>, props: props as Props }));
+  void attempt(
+    async () => (current = { Dialog: (await withTexts(module)).default as Component<Props>, props: props as Props }),
+  );
 }
 
 /** Asks before running an action that cannot be undone. */

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { loaded, violations } from './axe';
 import { launch, listen, playing, playsFor, recordStarts, signIn, visitor, visibleText } from './browser';
 import { findAlbum } from './music';
+import { Account } from './listener';
 import { KadenzaNode, sha256, tone, until } from './node';
 
 let browser: Browser;
@@ -290,6 +291,20 @@ describe('everywhere', () => {
     await page.getByRole('heading', { name: 'Albums' }).waitFor();
     await page.reload();
     await page.getByRole('heading', { name: 'Albums' }).waitFor();
+    await context.close();
+  });
+
+  it.each([['en-GB', 'Home'], ['es-ES', 'Inicio']])('needs less than 70 KB of scripts for its first view in %s', async (locale, home) => {
+    const { page, context } = await visitor(browser, { locale, serviceWorkers: 'block' });
+    await page.route(/order=newest/, () => {});
+    const { code } = await (await Account.create(node, locale.toLowerCase())).api<{ code: string }>('POST', '/session/code');
+    await Promise.all([page.waitForResponse(/order=frequent/), page.goto(`${node.url}/#code=${encodeURIComponent(code)}`)]);
+    await page.getByRole('link', { name: home, exact: true }).first().waitFor();
+    const bytes = await page.evaluate(() =>
+      (performance.getEntriesByType('resource') as PerformanceResourceTiming[]).reduce((sum, one) => sum + (one.name.endsWith('.js') ? one.encodedBodySize : 0), 0));
+    console.log(`first view in ${locale}: ${bytes} bytes`);
+    expect(bytes).toSatisfy((size: number) => size > 0 && size < 70_000);
+    expect(await page.locator('body').innerText(), 'no key stands for a message').not.toMatch(/\b[a-z_]+\.[a-z_]+\b/);
     await context.close();
   });
 
