@@ -38,7 +38,8 @@ export const replication = { report: (() => {}) as (replicated: boolean) => void
 export async function problemOf(response: Response): Promise<ApiError> {
   const retryAfter = Number(response.headers.get('Retry-After') ?? NaN);
   const problem = (await response.json().catch(() => ({}))) as Partial<api.Problem>;
-  if (problem.message_id) await serverTexts.load();
+  // A 404 is routine before the first view, which does not show its text.
+  if (problem.message_id && response.status !== 404) await serverTexts.load();
   return new ApiError(
     problem.code ?? `http_${response.status}`,
     response.status,

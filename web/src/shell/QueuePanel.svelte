@@ -19,7 +19,7 @@
 <style>
   aside {
     position: fixed;
-    inset: 12px 12px 104px auto;
+    inset: 12px 12px calc(104px + var(--sound-bar, 0px)) auto;
     width: calc(var(--queue) - 12px);
     padding: 10px 14px;
     overflow-y: auto;

@@ -87,7 +87,7 @@
     padding: 8px var(--gutter) calc(var(--tabs) + 48px + env(safe-area-inset-bottom));
   }
   main.docked {
-    padding-bottom: calc(var(--tabs) + 132px + env(safe-area-inset-bottom));
+    padding-bottom: calc(var(--tabs) + 132px + var(--sound-bar, 0px) + env(safe-area-inset-bottom));
   }
   .skip {
     position: fixed;

@@ -11,7 +11,7 @@
 </script>
 
 {#if status}
-  <div>
+  <div class="sound-bar">
     <Speaker size={18} />
     <span class="cut" role="status">{status.text}</span>
     {#each status.actions as { label, run } (label)}<Action text={label} primary={status.urgent} {run} />{/each}
@@ -19,6 +19,9 @@
 {/if}
 
 <style>
+  :global(:root:has(.sound-bar)) {
+    --sound-bar: 38px;
+  }
   div {
     display: flex;
     grid-column: 1 / -1;
