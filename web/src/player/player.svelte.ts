@@ -302,7 +302,7 @@ export class Player {
   }
 
   toggleShuffle(): void {
-    this.#edit(queues.toggleShuffle);
+    this.#edit((queue) => (queue.unshuffled ? queues.unshuffle(queue) : queues.shuffle(queue, Math.random)));
   }
 
   cycleRepeat(): void {

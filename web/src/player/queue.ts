@@ -231,8 +231,6 @@ export function unshuffle(queue: Queue): Queue {
   return { ...arranged(queue, list, currentEntry(queue)?.key), unshuffled: null };
 }
 
-export const toggleShuffle = (queue: Queue): Queue => (queue.unshuffled ? unshuffle(queue) : shuffle(queue, Math.random));
-
 /** Where the queue goes when a song ends by itself; null: it stops. */
 export function following(queue: Queue): number | null {
   if (queue.index < 0) return null;

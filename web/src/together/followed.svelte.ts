@@ -3,7 +3,7 @@ import { ApiError } from '../api/client';
 import type { DerivedFacts } from '../api/types';
 import { factsOf } from '../player/facts';
 import { player } from '../player/player.svelte';
-import { keysOf, toggleShuffle, type Entry, type Queue } from '../player/queue';
+import { keysOf, shuffle, unshuffle, type Entry, type Queue } from '../player/queue';
 import type { Saved } from '../player/saved_queue';
 import type { Shared, Sleep } from '../player/shared';
 import { lookUpSongs, newId, othersListen, type Command, type Device, type Session } from './api';
@@ -310,8 +310,12 @@ export class FollowedSession implements Programme {
     const toggled = seen.shuffled === !this.#order && !unshuffled !== !this.#order;
     seen.shuffled = !!this.#order;
     // Another device could shuffle only the session's part of a long list.
-    if (toggled && this.place.leads && (rest || before.length + after.length > 0))
-      return void this.store(this.plan(toggleShuffle({ ...queue, unshuffled }), { id: newId() })).catch(() => {});
+    if (toggled && this.place.leads && (rest || before.length + after.length > 0)) {
+      const plain = unshuffle({ ...queue, unshuffled: unshuffled ?? queue.unshuffled });
+      return void this.store(this.plan(this.#order ? shuffle(plain, Math.random) : plain, { id: newId() })).catch(
+        () => {},
+      );
+    }
     if (!this.playing || seen.continuedAt === this.#listed[this.index].id) return;
     seen.continuedAt = this.#listed[this.index].id;
     const wraps = before.length > 0 && !rest && this.#repeat === 'all';

@@ -348,6 +348,23 @@ it('plays a queue that is longer than a session through edits and a reload, and 
   await expect.poll(savedLength).toBe(1_500);
 });
 
+it('shuffles all of a long queue from a remote control, and restores its order', async () => {
+  // Four is only in the part that the session does not get.
+  const ids = Array.from({ length: 1_000 }, (_, at) => songs[at < 900 ? Math.min(at, 1 + (at % 2)) : 3].id);
+  const { id } = await account.api<{ id: string }>('POST', '/playlists', { name: 'Long', songs: ids });
+  await laptop.visit(`/playlist/${id}`);
+  await laptop.page.getByRole('heading', { name: 'Long' }).waitFor();
+  await laptop.tap('One');
+  await expect.poll(savedLength).toBe(1_000);
+  const remote = await openRemote();
+  const listed = async () => (await session()).entries.map(({ song_id }) => song_id);
+  await remote.press('Shuffle');
+  await expect.poll(async () => (await listed()).slice(0, 800)).toContain(songs[3].id);
+  await remote.press('Shuffle');
+  await expect.poll(listed).toEqual(ids.slice(0, 900));
+  await expect.poll(savedLength).toBe(1_000);
+});
+
 it('keeps a guest’s speaker playing when their phone joins and leaves', async () => {
   const link = await laptop.invite();
   const guest = await Account.create(node, `guest${users}`);

@@ -95,7 +95,7 @@ export class Listener {
     return this.button(`Play ${title} by Clock`, this.page.getByRole('main')).click();
   }
 
-  async enqueue(title: string, how: 'Play next' | 'Add to queue'): Promise<void> {
+  async enqueue(title: string, how: 'Play next' | 'Add to queue' | 'Start radio'): Promise<void> {
     await this.button(`More options for ${title}`, this.page.getByRole('main')).click();
     await this.page.getByRole('menuitem', { name: how }).click();
   }

@@ -130,6 +130,20 @@ describe.each(Object.keys(settings))('%s', (setting) => {
     await queueIs('Four');
   });
 
+  it('starts a radio behind Up next, and continues it', async () => {
+    await hands.enqueue('Three', 'Add to queue');
+    await hands.enqueue('One', 'Start radio');
+    await hands.queue.getByRole('heading', { name: 'Radio' }).waitFor();
+    const started = await hands.queued();
+    expect(started.slice(0, 2)).toEqual(['One', 'Three']);
+    await queueIs(...started);
+    for (let step = 1; step < started.length; step += 1) await hands.press('Next');
+    for (const one of both())
+      await expect
+        .poll(async () => await one.queue.getByRole('listitem').first().getAttribute('aria-setsize'))
+        .toSatisfy((size) => Number(size) > started.length);
+  });
+
   it('repeats the list, then one song, and else stops at the end', async () => {
     await hands.tap('Four');
     await hands.press('Repeat: off');
