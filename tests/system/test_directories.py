@@ -133,6 +133,21 @@ def test_paths_are_shown_only_with_consent_and_follow_changes(new_node, tmp_path
     assert_problem(ben.get(f"/directories/{renamed}"), 404, "not_found")
 
 
+def test_an_older_registry_does_not_show_a_withdrawn_folder_again(new_node, tmp_path):
+    node, music = new_node(standalone=True), tmp_path / "Music"
+    write_album(music, "One", 0, 1)
+    folder(node, "add", music, "--browsable")
+    registry = node.data / "folders" / "folders.json"
+    saved = registry.read_bytes()
+    folder(node, "add", music, "--no-browsable")
+    node.stop()
+    registry.write_bytes(saved)
+    folder(node.start(), "scan")
+    assert node.json("/directories")["items"] == []
+    folder(node, "add", music, "--browsable")
+    wait_until(lambda: node.json("/directories")["items"], "a command shows it again")
+
+
 @pytest.fixture(scope="module")
 def shelves(new_module_node, tmp_path_factory):
     """An app on a node with the browsable folders Ana and Ben, and an uploaded song."""

@@ -166,5 +166,5 @@ def test_forgetting_a_folder_asks_at_a_terminal(new_node, tmp_path):
             keys.write(answer)
             result = subprocess.run([node.binary, "folder", "remove", music, "--forget", "--data", node.data],
                                     env=node.environment(), stdin=terminal, capture_output=True, text=True)
-        assert result.returncode == code and "only copy" in result.stderr
+        assert result.returncode == code and f"backup of {music} on " in result.stderr
         assert len(folder(node, "list")["folders"]) == code

@@ -264,11 +264,23 @@ core::Result<boost::json::value> forget_with_songs(const CommandLine& line, cons
   return pruned;
 }
 
+core::Result<void> confirm_forgetting(const CommandLine& line, const FolderOptions& options,
+                                      Console& console) {
+  if (!options.forget || !asks_first(line, options)) return {};
+  const auto found =
+      ask_node(line.data_folder(), "folder.find", {{"folder", folder_selector(options.folder)}});
+  if (!found && options.songs) return {};  // it may be forgotten already
+  if (!found) return std::unexpected(found.error());
+  const auto question =
+      trf("This gives up the backup of {} on {}, which may be its only copy if that disk or machine "
+          "is gone. Forget it? [y/N] ",
+          text_of(*found, "path"), text_of(*found, "node"));
+  return confirms(console, question) ? core::Result<void>() : not_confirmed();
+}
+
 ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options, Console& console) {
-  if (options.forget && asks_first(line, options) &&
-      !confirms(console, tr("This gives up the folder's backup, which may be its only copy if its disk or "
-                            "machine is gone. Forget it? [y/N] ")))
-    return failed(console, not_confirmed().error(), line.client.json);
+  if (const auto confirmed = confirm_forgetting(line, options, console); !confirmed)
+    return failed(console, confirmed.error(), line.client.json);
   if (options.songs) {
     return show_folder_answer(line, console, forget_with_songs(line, options, console),
                               [&](const boost::json::value& pruned) {

@@ -93,12 +93,6 @@ FolderSettings with_exclusions_of(const FolderSettings& earlier, FolderSettings 
   return settings;
 }
 
-/// Does not wait for a scan, which shares no options while the folder is offline.
-Task<Result<void>> stop_showing(const FolderState& folder) {
-  if (!folder.settings.browsable || folder.taken_over) co_return Result<void>();
-  co_return co_await withdraw_browsable(folder.context, folder.settings.id);
-}
-
 Result<void> check_readable(const AddRequest& request) {
   const auto try_it = [inside = request.path + "/."] {
     return ::access(inside.c_str(), R_OK | X_OK) == 0 ? 0 : errno;
@@ -434,11 +428,14 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
     foreign_.reset();
   }
 
+  // A scan would not do it while the folder is offline.
+  if (request.browsable)
+    KADENZA_CO_TRY_VOID(co_await set_browsable(context_, settings.id, *request.browsable));
+
   bool full = false;
   if (const auto running = folders_.find(settings.path); running != folders_.end()) {
     const auto folder = running->second;
     const FolderSettings& old = folder->state().settings;
-    if (!settings.browsable) KADENZA_CO_TRY_VOID(co_await stop_showing(folder->state()));
     if (old == settings) {
       folder->request_scan(false, request.release_copies);
       co_return folder;
@@ -509,7 +506,8 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   const auto withdrawn = co_await folder->old_tags().set_consent(false);
   co_await folder->stop();
   KADENZA_CO_TRY_VOID(withdrawn);
-  KADENZA_CO_TRY_VOID(co_await stop_showing(state));
+  if (state.settings.browsable && !state.taken_over)
+    KADENZA_CO_TRY_VOID(co_await set_browsable(context_, state.settings.id, false));
   auto clear = [&state] { state.cache.clear(); };
   co_await core::run_on(context_.blocking, std::move(clear));
   KADENZA_CO_TRY_VOID(co_await state.list.load());
@@ -525,6 +523,7 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   context_.referenced_songs.set_offline(state.settings.path, false);
   auto settings = state.settings;
   settings.removed = true;
+  settings.browsable = false;
   if (state.listed) (void)co_await share_options(context_, settings);
   KADENZA_CO_TRY_VOID(co_await restores_->drop(settings.id));
   co_return co_await store(std::move(settings));

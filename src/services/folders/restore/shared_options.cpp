@@ -53,20 +53,25 @@ std::string erased_path_hash(std::string_view path) {
 
 Task<Result<void>> share_options(const Context& context, FolderSettings settings) {
   const auto name = file_lists::index_name(settings.id);
-  const auto encoded = encode_options(settings);
   const auto current = co_await encoded_options(context, name, context.clock.now() + kShareTimeout);
+  if (settings.browsable && !current) co_return std::unexpected(current.error());
+  if (settings.browsable && !current->empty()) {
+    std::error_code malformed;
+    settings.browsable = core::json_flag(boost::json::parse(*current, malformed), "browsable");
+  }
+  const auto encoded = encode_options(settings);
   if (current && *current == encoded) co_return Result<void>();
   file_lists::Fields fields;
   fields.emplace(file_lists::kOptionsField, encoded);
   co_return co_await file_lists::write_fields(context.documents, name, std::move(fields), context.deadline());
 }
 
-Task<Result<void>> withdraw_browsable(const Context& context, std::string folder_id) {
+Task<Result<void>> set_browsable(const Context& context, std::string folder_id, bool browsable) {
   const auto name = file_lists::index_name(folder_id);
   KADENZA_CO_TRY(const auto index, co_await context.documents.read(name, context.deadline()));
   auto options = file_lists::options_in(index.document);
-  if (!core::json_flag(options, "browsable")) co_return Result<void>();
-  options.get_object().erase("browsable");
+  if (!options.is_object() || core::json_flag(options, "browsable") == browsable) co_return Result<void>();
+  options.get_object()["browsable"] = browsable;
   file_lists::Fields fields;
   fields.emplace(file_lists::kOptionsField, boost::json::serialize(options));
   co_return co_await file_lists::write_fields(context.documents, name, std::move(fields), context.deadline());

@@ -13,10 +13,11 @@ namespace kadenza::services::folders {
 /// How an erased path is replicated.
 std::string erased_path_hash(std::string_view path);
 
-/// Writes only if they differ from the replicated ones.
+/// Writes only if they differ from the replicated ones. It never turns `browsable` on again, since `settings`
+/// may come from a backup that is older than its withdrawal.
 core::Task<core::Result<void>> share_options(const Context& context, FolderSettings settings);
-/// Leaves the other options as they are.
-core::Task<core::Result<void>> withdraw_browsable(const Context& context, std::string folder_id);
+/// Leaves the other options as they are, and does nothing before they have been shared.
+core::Task<core::Result<void>> set_browsable(const Context& context, std::string folder_id, bool browsable);
 
 struct SharedOptions {
   FolderSettings settings;  ///< without id, path, owner and epoch
