@@ -75,7 +75,9 @@ def test_a_friends_tree_is_what_find_shows_while_her_node_is_off(new_node, tmp_p
     walked = dict(walk(app, number))
     paths = [path for path, child in walked.items() if not child["isDir"]]
     tracks = [f"Ana/Live/image - 0{n} Ana {n}.flac" for n in (1, 2)]
-    assert sorted(paths) == sorted(find(music, "*.mp3", "*.flac") + tracks)
+    found = find(music, "*.mp3", "*.flac")
+    found[found.index("Phone/01.mp3")] = "Phone/01.flac"  # its song plays the lossless file
+    assert sorted(paths) == sorted(found + tracks)
     assert [path for path in paths if path.startswith("Box")] == [
         f"Box/CD{disc}/{track} <&>.mp3" for disc in (1, 2, 10) for track in (2, 10)
     ]
@@ -99,6 +101,10 @@ def test_a_friends_tree_is_what_find_shows_while_her_node_is_off(new_node, tmp_p
     ]
     root = pages(ben, f"/directories/{places[0]['id']}", limit=2)
     assert [one.get("file") or one["directory"]["name"] for one in root] == ["Ana", "Box", "Names", "Phone", "copy.mp3"]
+
+    removed = ben.cli("cluster", "remove", "node1", "--yes", "--data", ben.data)
+    assert removed.returncode == 0, removed.stderr
+    wait_until(lambda: music_folders(app) == {"Music": 1}, "a former member's folder is hidden")
 
 
 def test_paths_are_shown_only_with_consent_and_follow_changes(new_node, tmp_path):

@@ -154,6 +154,15 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
   return file;
 }
 
+services::folder_trees::TreeCache::Parts tree_parts(const folders::Context& context) {
+  const auto is_member = [&context](const std::string& node) {
+    const auto has_name = [&node](const auto& member) { return member.second == node; };
+    return node == context.node || std::ranges::any_of(context.members(), has_name);
+  };
+  return {context.documents, context.library,  context.clock, context.timers,
+          context.strand,    context.blocking, is_member};
+}
+
 }  // namespace
 
 LibraryFolders::LibraryFolders(std::unique_ptr<folders::FolderService> service,
@@ -161,8 +170,7 @@ LibraryFolders::LibraryFolders(std::unique_ptr<folders::FolderService> service,
     : service_(std::move(service)),
       host_(std::move(host)),
       monitor_(*service_, options),
-      trees_({service_->context().documents, service_->context().library, service_->context().clock,
-              service_->context().timers, service_->context().strand, service_->context().blocking}) {}
+      trees_(tree_parts(service_->context())) {}
 
 void LibraryFolders::add_commands(distributed::control::ControlServer& control) {
   const std::array<std::pair<const char*, Method>, 14> methods{{{"add", &LibraryFolders::add},

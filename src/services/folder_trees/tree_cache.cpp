@@ -103,6 +103,7 @@ Task<Result<void>> TreeCache::read_folders() {
   std::map<std::uint32_t, std::shared_ptr<Folder>> browsable;
   std::multiset<std::string> names;
   for (const auto& listed : all) {
+    if (!parts_.is_member(listed.node)) continue;
     KADENZA_CO_TRY(const auto index,
                    co_await parts_.documents.read(file_lists::index_name(listed.id), deadline));
     const auto options = file_lists::options_in(index.document);

@@ -32,6 +32,8 @@ class TreeCache final : public core::FolderTrees {
     core::Timers& timers;
     boost::asio::any_io_executor strand;    ///< owns all members
     boost::asio::any_io_executor blocking;  ///< for sorting and joining
+    /// Whether the node with this name is in the cluster. One that has left cannot withdraw its folders.
+    std::function<bool(const std::string& node)> is_member;
   };
 
   explicit TreeCache(Parts parts);

@@ -189,9 +189,12 @@ void write_directory(Call& call) {
 }
 
 std::string entry_file_name(const FolderTree::Entry& entry, const core::Song& song) {
-  if (entry.track == 0) return std::string(entry.name);
-  return fmt::format("{} - {:02} {}.{}", rules::ingest::stem_of(entry.name), entry.track, song.tags.title,
-                     core::file_extension(song.properties.format));
+  const auto extension = core::file_extension(song.properties.format);
+  const auto stem = rules::ingest::stem_of(entry.name);
+  // The song may play from a better file of another format.
+  const bool is_served = core::lower_ascii(entry.name.substr(stem.size())) == fmt::format(".{}", extension);
+  if (entry.track == 0) return is_served ? std::string(entry.name) : fmt::format("{}.{}", stem, extension);
+  return fmt::format("{} - {:02} {}.{}", stem, entry.track, song.tags.title, extension);
 }
 
 core::Task<core::Result<std::vector<core::Song>>> songs_in_folders(const Call& call, Window window) {

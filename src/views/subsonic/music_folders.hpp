@@ -24,7 +24,7 @@ core::Task<std::vector<core::BrowsableFolder>> music_folders(Call& call, core::D
 void write_folder_index(Call& call);
 /// `call.directory` and its children, into the open `directory`.
 void write_directory(Call& call);
-/// The name of the entry's file, or one made up for a track of a CUE image.
+/// The name of the entry's file with the extension of what is served, or one made up for a track of an image.
 std::string entry_file_name(const core::FolderTree::Entry& entry, const core::Song& song);
 
 /// Whether the song, album or artist is in the requested music folders.
