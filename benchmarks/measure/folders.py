@@ -183,7 +183,8 @@ def tree_rows(node: Node, folder: Path) -> Iterator[Row]:
     first = request_ms(node, f"/directories/{root['id']}")
     yield Row(f"first listing of a folder of {TREE_SONGS:,} songs", "ms", [first])
     yield Row("memory of its tree", "MB", [node.memory() - before])
-    for name, title in (("an album's directory", "Song 0"), (f"500 of {WIDE_SONGS:,} entries", f"Song {TREE_SONGS - 1}")):
+    titles = {"an album's directory": "Song 0", f"500 of {WIDE_SONGS:,} entries": f"Song {TREE_SONGS - 1}"}
+    for name, title in titles.items():
         song = next(song for song in node.search(title)["songs"] if song["title"] == title)
         (directory,) = node.json(f"/songs/{song['id']}/directories")["items"]
         times = [request_ms(node, f"/directories/{directory['id']}", limit=500) for _ in range(200)]

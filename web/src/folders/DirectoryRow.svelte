@@ -15,11 +15,20 @@
 
 <div class="row">
   <span class="lead">
-    <Cover song={details?.cover_song ?? null} version={details?.cover_hash} seed={details?.album_id ?? directory.id} size={44} --cover-radius="7px" />
+    <Cover
+      song={details?.cover_song ?? null}
+      version={details?.cover_hash}
+      seed={details?.album_id ?? directory.id}
+      size={44}
+      --cover-radius="7px"
+    />
   </span>
   <span class="names">
     <a class="cut" href="folder/{directory.id}" title={label ?? directory.name}>{label ?? directory.name}</a>
-    <span class="muted cut"><Folder size={13} /> {details?.song_count ? joined(songCount(details.song_count), span(details.duration_ms)) : ''}</span>
+    <span class="muted cut"
+      ><Folder size={13} />
+      {details?.song_count ? joined(songCount(details.song_count), span(details.duration_ms)) : ''}</span
+    >
   </span>
   {#if details}<DirectoryMenu directory={details} context />{/if}
 </div>

@@ -37,7 +37,7 @@
   async function play(entry: Entry): Promise<void> {
     const entries = [...pager.items];
     const index = entries.indexOf(entry);
-    for (let { cursor } = pager; cursor !== null && entries.length < index + lengthMax; ) {
+    for (let { cursor } = pager; cursor !== null && entries.length < index + lengthMax;) {
       const page: DirectoryPage = await directoryPage(id, cursor);
       entries.push(...page.items);
       cursor = page.next;
@@ -57,7 +57,9 @@
 {#if directory}
   <Hero song={directory.cover_song ?? null} version={directory.cover_hash} seed={directory.album_id ?? directory.id}>
     <PageTitle title={directory.name} inline />
-    {#if directory.song_count > 0}<p class="muted">{joined(songCount(directory.song_count), span(directory.duration_ms))}</p>{/if}
+    {#if directory.song_count > 0}<p class="muted">
+        {joined(songCount(directory.song_count), span(directory.duration_ms))}
+      </p>{/if}
     <div class="actions">
       <PlayButtons disabled={directory.song_count === 0} onplay={(shuffled) => playDirectory(directory, shuffled)} />
       {#if directory.album_id}<Favorite kind="albums" id={directory.album_id} />{/if}
@@ -70,12 +72,22 @@
       {#if entry.directory}
         <DirectoryRow directory={entry.directory} />
       {:else if entry.song}
-        <SongRow song={entry.song} name={entry.cue_track ? undefined : entry.file} onplay={() => attempt(() => play(entry))} />
+        <SongRow
+          song={entry.song}
+          name={entry.cue_track ? undefined : entry.file}
+          onplay={() => attempt(() => play(entry))}
+        />
       {/if}
     {/snippet}
   </VirtualList>
 {/if}
-<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0} {skeleton} />
+<States
+  loading={pager.loading}
+  error={pager.error}
+  retry={() => pager.more()}
+  empty={pager.done && pager.items.length === 0}
+  {skeleton}
+/>
 
 <style>
   nav {

@@ -42,5 +42,11 @@
     </li>
   {/each}
 </ul>
-<States loading={!answer?.value} error={answer?.error} retry={answer?.load} empty={answer?.value?.length === 0}
-  nothing={t(song ? 'directory.not_in_any' : 'directory.none')} {skeleton} />
+<States
+  loading={!answer?.value}
+  error={answer?.error}
+  retry={answer?.load}
+  empty={answer?.value?.length === 0}
+  nothing={t(song ? 'directory.not_in_any' : 'directory.none')}
+  {skeleton}
+/>

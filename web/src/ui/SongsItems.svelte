@@ -38,7 +38,9 @@
     });
   const addToPlaylist = () => withSongs((all) => openDialog(import('../playlists/AddDialog.svelte'), { songs: all }));
   const saveZip = () =>
-    withSongs(async (all, title, shared) => (await import('../library/zip')).saveZip(title, all, shared?.type === 'album'));
+    withSongs(async (all, title, shared) =>
+      (await import('../library/zip')).saveZip(title, all, shared?.type === 'album'),
+    );
 </script>
 
 <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>

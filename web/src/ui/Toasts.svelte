@@ -26,7 +26,7 @@
 
 <style>
   div {
-    inset: auto 0 calc(var(--tabs) + 108px);
+    inset: auto 0 calc(var(--tabs) + 108px + var(--sound-bar, 0px));
     display: grid;
     justify-items: center;
     gap: 8px;

@@ -17,7 +17,9 @@ const files = ['Box/CD2/2 <b>.flac', 'Box/CD2/10 b.flac', 'Box/CD10/1 c.flac', '
 
 it('walks a friend’s directories and plays them', async () => {
   const music = mkdtempSync(join(tmpdir(), 'kadenza-shelves-'));
-  const songs = files.map((_, n) => encode(tone(300 + n * 50, 20), 'flac', { title: `Song ${n}`, artist: 'Ana', album: n < 3 ? 'Box' : 'Single' }));
+  const songs = files.map((_, n) =>
+    encode(tone(300 + n * 50, 20), 'flac', { title: `Song ${n}`, artist: 'Ana', album: n < 3 ? 'Box' : 'Single' }),
+  );
   for (const [n, file] of [...files, 'again.flac'].entries()) {
     mkdirSync(dirname(join(music, file)), { recursive: true });
     writeFileSync(join(music, file), songs[n % files.length]);
@@ -30,8 +32,12 @@ it('walks a friend’s directories and plays them', async () => {
     await cluster.destroy();
     rmSync(music, { recursive: true });
   });
-  const folder = (...words: string[]) => execFileSync(program, ['folder', ...words, '--data', ana.data, '--json'], { encoding: 'utf8' });
-  await until('the folder is read', () => !folder('add', music, '--browsable', '--label', 'Shelves').includes('"problem"'));
+  const folder = (...words: string[]) =>
+    execFileSync(program, ['folder', ...words, '--data', ana.data, '--json'], { encoding: 'utf8' });
+  await until(
+    'the folder is read',
+    () => !folder('add', music, '--browsable', '--label', 'Shelves').includes('"problem"'),
+  );
   await until('it is backed up', () => JSON.parse(folder('status')).folders[0].verdict === 'backed_up');
   const { page, complaints } = await visitor(browser, laptop);
   await signIn(page, ben);
@@ -55,7 +61,12 @@ it('walks a friend’s directories and plays them', async () => {
   await page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: 'Folders' }).click();
   const walked = await walk('Shelves');
   expect(walked).toEqual(['again.flac', ...files]);
-  expect(walked.sort()).toEqual(execFileSync('find', [music, '-name', '*.flac', '-printf', '%P\\n'], { encoding: 'utf8' }).trim().split('\n').sort());
+  expect(walked.sort()).toEqual(
+    execFileSync('find', [music, '-name', '*.flac', '-printf', '%P\\n'], { encoding: 'utf8' })
+      .trim()
+      .split('\n')
+      .sort(),
+  );
   await inspect(page, 'folder');
 
   await main.getByRole('button', { name: 'More options for Box' }).click();
@@ -63,7 +74,9 @@ it('walks a friend’s directories and plays them', async () => {
   await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
   for (const title of ['Song 1', 'Song 2']) {
     await page.getByRole('button', { name: 'Next', exact: true }).click();
-    await until(`${title} plays`, () => page.evaluate((wanted) => navigator.mediaSession.metadata?.title === wanted, title));
+    await until(`${title} plays`, () =>
+      page.evaluate((wanted) => navigator.mediaSession.metadata?.title === wanted, title),
+    );
   }
 
   await page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: 'Songs' }).click();
