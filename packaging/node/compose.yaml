@@ -1,6 +1,7 @@
 # One Kadenza node. Edit the address and the music's path, then run:
 #   docker compose up -d --wait && docker compose logs    # shows the password of admin
 # docs/guides/container.md has the other steps.
+# Copies of this file with the same name share one container and one volume. Change it for a second node.
 name: kadenza
 services:
   kadenza:
@@ -8,6 +9,7 @@ services:
     pull_policy: never
     restart: unless-stopped
     # Any user that can read the music. `id` shows your numbers.
+    # With rootless Docker or Podman, use "0:0", which is you.
     user: "1000:1000"
     environment:
       # This host's address, for listeners and for other nodes.
@@ -15,7 +17,9 @@ services:
       KADENZA_ADVERTISE: 192.168.1.7:4748
       KADENZA_NAME: attic
       KADENZA_FOLDER: /music
-      # To join a friend: the token from their `kadenza cluster invite`.
+      # Your time zone, such as Europe/Madrid, for nightly jobs and `folder restore --at`.
+      TZ: UTC
+      # To join a friend: the token from their `kadenza cluster invite`. Clear it after the first start.
       KADENZA_JOIN: ""
       # Behind a reverse proxy: its address or network, such as 172.16.0.0/12.
       KADENZA_TRUSTED_PROXIES: ""
@@ -34,6 +38,9 @@ services:
     security_opt: ["no-new-privileges:true"]
     init: true
     stop_grace_period: 1m
+    logging:
+      driver: json-file
+      options: {max-size: 10m, max-file: "3"}
 
 volumes:
   data: {}

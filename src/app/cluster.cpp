@@ -22,6 +22,7 @@
 #include "distributed/identity/secret_file.hpp"
 #include "distributed/rpc/json_call.hpp"
 #include "net/machine_addresses.hpp"
+#include "operations/container.hpp"
 #include "operations/health/member_probe.hpp"
 #include "operations/joining/detach.hpp"
 #include "operations/joining/standing.hpp"
@@ -273,7 +274,8 @@ Result<void> Cluster::build() {
        .check_removal = [this](enrolment::Member member) { return check_removal(std::move(member)); },
        .admins = [this] { return admin_names(); },
        .sign_out_all = [this] { return membership_->sign_out_all(); },
-       .lan_only_advice = operations::container_address_warning(options_.network)});
+       .lan_only_advice =
+           operations::container_address_warning(options_.network).or_else(operations::bridge_token_advice)});
   const enrolment::CallJson call = [this](kademlia::Contact to, std::string method, std::string request,
                                           core::Deadline deadline) {
     return rpc::call_json(*peers_, to, std::move(method), std::move(request), deadline);

@@ -150,7 +150,8 @@ ExitCode run_invite(const CommandLine& line, Console& console) {
   console.err << trf("Valid for one node, until {}. On its machine, run:", text_of(*answer, "expires"))
               << "\n  " << command << '\n'
               << tr("If it has the Debian package, run this instead:") << "\n  sudo kadenza-setup --join "
-              << text_of(*answer, "token") << '\n';
+              << text_of(*answer, "token") << '\n'
+              << tr("With the compose file, set KADENZA_JOIN to the token.") << '\n';
   if (const auto dials = core::json_texts(*answer, "dials"); !dials.empty()) {
     console.err << trf("This node also tries to reach the new machine at {}. For another address, invite "
                        "again with --address HOST:PORT.",

@@ -11,6 +11,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "core/container.hpp"
 #include "core/message_ids.hpp"
 #include "core/message_json.hpp"
 #include "core/text.hpp"
@@ -44,6 +45,11 @@ core::Result<std::string> read_small_file(const std::string& file) {
   std::string content(kDomainFileBytesMax + 1, '\0');
   stream.read(content.data(), static_cast<std::streamsize>(content.size()));
   // Without the file's name, in case that is the token itself.
+  if (!stream.is_open() && core::is_in_container()) {
+    return core::fail(core::Errc::kInvalidArgument,
+                      tr("The file of --token-file or --ca cannot be opened in the container. Mount it, or "
+                         "leave out --token-file and paste the token."));
+  }
   if (!stream.eof()) {
     return core::fail(core::Errc::kInvalidArgument,
                       tr("The file of --token-file or --ca cannot be read, or is larger than 32 KiB."));

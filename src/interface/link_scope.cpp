@@ -9,6 +9,7 @@
 #include <boost/url/parse.hpp>
 
 #include "core/loopback.hpp"
+#include "core/message_json.hpp"
 #include "core/private_address.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
@@ -56,6 +57,11 @@ void explain_link(Console& console, const std::filesystem::path& data, const std
       console.err << tr("Open it on the same Wi-Fi. Unless the device trusts this node's certificate, its "
                         "browser warns first.")
                   << '\n';
+    for (const auto& warning : list_of(status, "warnings")) {
+      if (text_of(warning, "code") != "local_public_url") continue;
+      console.err << printable(translated(core::message_in(warning))) << '\n';
+      return;
+    }
     console.err << tr("This link does not work outside this network. For one that does, see “kadenza cluster "
                       "domain”.")
                 << '\n';

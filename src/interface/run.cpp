@@ -9,6 +9,7 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "core/container.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/completion.hpp"
@@ -99,7 +100,8 @@ int run(std::vector<std::string> arguments, Console& console, const Commands& co
   } catch (const CLI::ParseError& error) {
     return static_cast<int>(not_understood(console, line.app, error, json));
   }
-  set_needs_sudo(is_service_folder(line.data_folder()) || middleware::administers_service());
+  set_needs_sudo(!core::is_in_container() &&
+                 (is_service_folder(line.data_folder()) || middleware::administers_service()));
   if (const auto* action = line.action()) {
     std::signal(SIGPIPE, SIG_IGN);
     return static_cast<int>((*action)(console));

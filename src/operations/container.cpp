@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "operations/container.hpp"
 
-#include <cstdlib>
 #include <string_view>
 
 #include <ifaddrs.h>
@@ -11,6 +10,7 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
+#include "core/container.hpp"
 #include "core/unique_fd.hpp"
 
 namespace kadenza::operations {
@@ -30,14 +30,9 @@ bool is_engine_interface(std::string_view name) {
 
 }  // namespace
 
-bool is_in_container() {
-  const char* value = std::getenv("KADENZA_CONTAINER");
-  return value != nullptr && std::string_view(value) == "true";
-}
-
 bool has_only_container_addresses() {
   ifaddrs* interfaces = nullptr;
-  if (!is_in_container() || ::getifaddrs(&interfaces) != 0) return false;
+  if (!core::is_in_container() || ::getifaddrs(&interfaces) != 0) return false;
   bool only = true;
   for (const ifaddrs* one = interfaces; one != nullptr && only; one = one->ifa_next) {
     const bool has_ip = one->ifa_addr != nullptr &&
@@ -46,6 +41,16 @@ bool has_only_container_addresses() {
   }
   ::freeifaddrs(interfaces);
   return only;
+}
+
+std::optional<core::Message> bridge_token_advice() {
+  if (!has_only_container_addresses()) return std::nullopt;
+  return core::message(
+      "join_token_lan_only_on_bridge",
+      "This token works only in this node's local network or VPN. For a node elsewhere, "
+      "forward port 4748 (TCP and UDP) to this host and set KADENZA_ADVERTISE to your public "
+      "name; then invite again. If only the new machine can be reached, invite it with "
+      "--address HOST:PORT.");
 }
 
 }  // namespace kadenza::operations

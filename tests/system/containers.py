@@ -18,7 +18,7 @@ COMPOSE = (REPOSITORY / "packaging/node/compose.yaml").read_text()
 BRIDGE_SUBNET = "172.18.0"
 # A key that is not listed would be ignored here, and so go untested.
 KNOWN_KEYS = {"image", "pull_policy", "restart", "user", "environment", "volumes", "ports", "read_only", "tmpfs",
-              "cap_drop", "security_opt", "init", "stop_grace_period"}
+              "cap_drop", "security_opt", "init", "stop_grace_period", "logging"}
 
 
 def prepare():

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """What a node meets in a container: a private address, a proxy on another host, and volumes."""
 import json
+import os
+import pty
 import re
+import shlex
 import shutil
 import stat
 import subprocess
@@ -10,9 +13,11 @@ from pathlib import Path
 
 import pytest
 from fuse_mirror import FuseMirror
-from kadenza import BINARY
-from machines import operate, refusal
+from kadenza import BINARY, wait_until
+from machines import operate, refusal, token_of, wait_connected, wait_problem
 from nspawn import is_real_root
+from test_folders import folder as folder_command
+from test_folders import write_album
 
 LISTEN = ("--http", "0.0.0.0:4747", "--rpc", "0.0.0.0:4748")
 BROWSER = "Accept: text/html"
@@ -44,6 +49,8 @@ def test_a_node_that_knows_only_its_containers_address_names_the_settings(hosts)
     assert "Other nodes reach it at 192.168.1.7:4748" in node.log()
     token = operate(node, "cluster", "invite", "--json").stdout
     assert json.loads(token)["addresses"] == ["192.168.1.7:4748"] and "container" not in token
+    advice = operate(node, "cluster", "invite").stderr.partition("KADENZA_JOIN")[2]
+    assert "KADENZA_ADVERTISE" in advice and "--port-mapping" not in advice
 
 
 def test_a_container_with_the_hosts_network_uses_its_address(hosts):
@@ -51,6 +58,75 @@ def test_a_container_with_the_hosts_network_uses_its_address(hosts):
     host.run("ip link add name lan0 up type bridge")
     host.run("ip address add 192.168.1.7/24 dev lan0")
     assert operate(in_image(host), "account", "invite").stdout.startswith("https://192.168.1.7:4747/#invite=")
+
+
+def test_a_folder_that_left_the_settings_is_named_and_can_be_added_again(new_node, tmp_path):
+    music = tmp_path / "My Music"
+    [path] = write_album(music, "One", 0, 1)
+    node = new_node("--folder", music)
+    folder_command(node, "scan")
+    [song] = node.json("/songs")["items"]
+    node.stop()
+    node.options = []
+    node.start()
+    command = wait_until(lambda: re.search(r"no longer in the setting serve.folder.*run: kadenza (.*)", node.log()), "it warns")
+    wait_until(lambda: "“kadenza folder add PATH”" in node.cli("doctor", "--data", node.data).stdout, "the doctor advises")
+    assert not node.audio(song["id"]).ok and "corrupt" not in node.log()
+    operate(node, *shlex.split(command[1]))
+    assert node.audio(song["id"]).content == path.read_bytes()
+
+
+def test_a_restore_explains_its_target_and_its_date(hosts, tmp_path):
+    music, copy = tmp_path / "music", tmp_path / "copy"
+    songs = write_album(music, "One", 0)
+    node = in_image(hosts.host(), "--folder", music)
+    folder_command(node, "scan")
+    copy.mkdir()
+
+    def restore(mount, *options):
+        return subprocess.run(
+            ["unshare", "--mount", "sh", "-c", f'{mount} && exec "$@"', "sh", BINARY, "folder", "restore", music,
+             "--to", copy, "--data", node.data, *options],
+            env=node.environment() | {"TZ": "CET-1"}, capture_output=True, text=True)
+
+    refused = restore(f"mount -t tmpfs -o ro none {copy}")
+    assert refused.returncode == 1 and refused.stderr.count("Read-only") == 1 and "remove “:ro”" in refused.stderr
+    assert "--cancel" not in refused.stdout + refused.stderr
+
+    in_memory = restore(f"mount -t tmpfs none {copy}", "--at", "2999-01-02T03:04:05Z")
+    assert in_memory.returncode == 0 and "is in memory" in in_memory.stderr
+    assert "2999-01-02 04:04:05 CET" in in_memory.stderr and "in the future" in in_memory.stderr
+
+    on_disk = restore("true")
+    assert on_disk.returncode == 0 and len(list(copy.rglob("*.mp3"))) == len(songs)
+    assert "folder remove" not in on_disk.stdout
+
+
+def test_a_friends_folder_is_not_mixed_in_silently_and_a_removed_node_starts_with_its_token(hosts, tmp_path):
+    lan, music = hosts.lan(), tmp_path / "music"
+    write_album(music / "shared", "One", 0, 1)
+    ana, bob = hosts.host(lan), hosts.host(lan)
+    ana = in_image(ana, "--advertise", f"{ana.addresses[0]}:4748", "--name", "attic", "--folder", music)
+    bob = in_image(bob, "--advertise", f"{bob.addresses[0]}:4748", "--name", "cellar", "--folder", music / "shared",
+                   "--join", token_of(ana))
+    wait_connected([ana, bob])
+    folder_command(bob, "scan")
+    [other] = wait_until(lambda: folder_command(ana, "list")["others"], "Bob's folder is listed")
+    restore = ["folder", "restore", other["id"], "--data", ana.data]
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"n\n")
+    asked = subprocess.run([BINARY, *restore], env=ana.environment(), stdin=terminal, capture_output=True, text=True)
+    os.close(keyboard)
+    os.close(terminal)
+    assert asked.returncode == 1 and "Nothing was restored" in asked.stderr
+    script = ana.cli(*restore, input="")
+    assert script.returncode == 0 and "mixed with yours" in script.stderr
+
+    operate(ana, "cluster", "remove", "cellar", "--yes")
+    wait_problem(bob, "own_node_removed")
+    bob.stop()
+    wait_problem(bob.start(), "own_node_removed")
+    assert "starting without KADENZA_JOIN" in bob.log()
 
 
 def plain(sender, address, path, *headers, body=None):
@@ -126,6 +202,11 @@ def test_a_data_folder_of_another_owner_gets_advice_that_works(new_node, options
         assert "54321:54321" in said and "owner 0:0" in said
         subprocess.run(re.search("“sudo (.*)”", said)[1], shell=True, check=True)
         assert node.start().stop() == 0
+
+        subprocess.run(["chown", "-R", "0:0", node.data], check=True)
+        node.environment = lambda usual=node.environment: usual(KADENZA_CONTAINER="true")
+        assert "--entrypoint chown kadenza -R 54321:54321" in refusal(node) and "that owner" not in node.log()
+        del node.environment
 
         node.data = folder / "new" / "data"
         node.options = []

@@ -86,6 +86,20 @@ def test_authorizations_that_stay_valid_are_reported(internet, new_services):
     assert status(node)["domain"]["certificate"] and services.issued() == 1
 
 
+def test_a_container_publishes_no_bridge_address_and_names_the_setting_for_links(internet, new_services):
+    services = new_services()
+    host = services.client(internet.router(subnet="172.18.0").host())
+    node = host.node("--rpc", f"0.0.0.0:{RPC_PORT}", *SERVE[:3], "--public-url", "https://192.168.1.7:4747")
+    node.environment = lambda usual=node.environment, **more: usual(KADENZA_CONTAINER="true", **more)
+    node.start()
+    advice = f"set KADENZA_PUBLIC_URL to https://{DESEC_NAME}:{HTTP_PORT}"
+    assert advice in succeeded(set_domain(node, services, DESEC_NAME)).stderr
+    assert "172" not in str([values for (_, kind), values in services.records.items() if kind == "A"])
+    assert "172-18" not in json.dumps(status(node))
+    invitation = operate(node, "account", "invite").stderr
+    assert advice in invitation and "cluster domain" not in invitation
+
+
 def test_the_providers_retry_after_outlasts_a_restart(internet, new_services):
     services = new_services()
     node = found(services.client(internet.host()), *SERVE)

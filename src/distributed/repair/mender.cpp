@@ -22,7 +22,7 @@ void Mender::note(const core::SongId& id) {
     if (!pending_.try_emplace(id, clock_.now(), kFirstPause).second) return;
   }
   book_.write([](auto& state) { ++state.rotten; });
-  core::log::error("song {} is corrupt on disk; repairing it from another node", id.text());
+  core::log::error("song {} has no readable copy on this node; repairing it from another node", id.text());
 }
 
 void Mender::offer(const core::SongId& id, const kademlia::Contact& source) {

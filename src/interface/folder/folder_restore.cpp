@@ -3,9 +3,12 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
+#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -16,6 +19,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "core/container.hpp"
+#include "core/file_system.hpp"
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "core/shell_word.hpp"
@@ -144,6 +149,7 @@ class FolderRestore {
   /// `is_named`: the user has chosen the folder. Returns the report.
   core::Result<boost::json::value> run(bool is_named) {
     KADENZA_TRY_VOID(offer_takeover(is_named));
+    KADENZA_TRY_VOID(confirm_mixing());
     KADENZA_TRY(const auto backup, list_backup(options_));
     KADENZA_TRY_VOID(check_not_empty(backup));
     const auto absent = absent_of(backup);
@@ -160,6 +166,12 @@ class FolderRestore {
     begin_["partial"] = !is_whole_folder();
     begin_["empty"] = is_missing_or_empty(to_);
     KADENZA_TRY(const auto target, RestoreTarget::open(to_, !options_.dry_run));
+    if (!options_.dry_run) KADENZA_TRY_VOID(target.check_writable(absent.directories));
+    if (is_in_memory())
+      console_.err << trf("Warning: {} is in memory, and is lost when the container stops. Mount a folder of "
+                          "the host, and give that with --to.",
+                          printable(to_))
+                   << '\n';
     RestoreReporter reporter(options_, absent.bytes);
     const bool is_tracked = is_known_to_node();
     if (is_tracked) {
@@ -202,7 +214,7 @@ class FolderRestore {
           << '\n';
     if (const auto* unfinished = report.as_object().if_contains("unfinished")) {
       out << printable(translated(core::message_in(*unfinished))) << '\n';
-    } else if (options_.dry_run || options_.originals || !options_.within.empty()) {
+    } else if (options_.dry_run || options_.originals || !options_.within.empty() || is_in_memory()) {
       return;
     } else if (reads_it_) {
       out << trf("The node reads {} in place. “kadenza folder status” shows its scan and backup.",
@@ -218,7 +230,7 @@ class FolderRestore {
       out << trf("To read it in place on this node, run: {}",
                  is_taken ? restore_command(options_.folder) + " --yes" : add_command_for(options_, report))
           << '\n';
-    } else if (!options_.at) {
+    } else if (!options_.at && !is_configured()) {
       out << trf("To read it instead of {}, run: {}", printable(root_),
                  folder_command_for(options_, "remove " + options_.folder) + " && " +
                      add_command_for(options_, report))
@@ -229,13 +241,23 @@ class FolderRestore {
  private:
   struct Absent {
     std::uint64_t files = 0, bytes = 0;
-    std::uint64_t spare_bytes = 0;  ///< which the node frees as the files come back
+    std::uint64_t spare_bytes = 0;                ///< which the node frees as the files come back
+    std::set<std::filesystem::path> directories;  ///< the nearest that exist, above the files to write
   };
 
   std::string restore_command(const std::string& id) const {
     return folder_command_for(options_, "restore " + id);
   }
   bool is_whole_folder() const { return !options_.at && !options_.originals && options_.within.empty(); }
+
+  bool is_in_memory() const {
+    return core::is_in_container() && core::file_system_of(nearest_directory(to_)).type == "tmpfs";
+  }
+  bool is_configured() const {
+    return std::ranges::any_of(list_of(restorable_, "folders"), [this](const auto& own) {
+      return text_of(own, "id") == options_.folder && text_of(own, "source") == "config";
+    });
+  }
 
   /// Whether the restore concerns the node's scans or repair. An older node cannot be told.
   bool is_known_to_node() const {
@@ -269,6 +291,26 @@ class FolderRestore {
           tr("Nothing was restored. Confirm at a terminal, add --yes, or choose another place with --to."));
     begin_ = {{"take_over", true}, {"all_files", core::json_flag(plan, "all_files")}};
     return {};
+  }
+
+  /// Friends often use the same path, such as /music in containers. A script is only warned.
+  core::Result<void> confirm_mixing() const {
+    if (reads_it_ || !options_.to.empty() || core::json_flag(folder_, "local")) return {};
+    const auto holds_it = [this](const auto& own) {
+      return path_within(std::string(core::json_text(own, "path")), to_).has_value();
+    };
+    if (std::ranges::none_of(list_of(restorable_, "folders"), holds_it)) return {};
+    console_.err
+        << trf("Warning: this is a folder of the node {}, and {} is in a library folder of this "
+               "node. The files will be mixed with yours, unless you choose another place with --to.",
+               text_of(folder_, "node"), printable(to_))
+        << '\n';
+    if (options_.confirmed || options_.dry_run || options_.json || ::isatty(STDIN_FILENO) == 0 ||
+        confirms(console_, tr("Restore it there? [y/N] ")))
+      return {};
+    return core::fail(
+        core::Errc::kConflict,
+        tr("Nothing was restored. Confirm at a terminal, add --yes, or choose another place with --to."));
   }
 
   core::Result<void> check_not_empty(const BackupEntries& backup) const {
@@ -314,7 +356,9 @@ class FolderRestore {
       std::error_code ignored;
       if (std::filesystem::exists(to_ + '/' + file.path, ignored)) continue;
       ++absent.files;
-      if (!entry.as_object().contains("unavailable")) absent.bytes += file.size;
+      if (entry.as_object().contains("unavailable")) continue;
+      absent.bytes += file.size;
+      if (!file.path.ends_with('/')) absent.directories.insert(nearest_directory(to_ + '/' + file.path));
     }
     return absent;
   }
@@ -366,6 +410,22 @@ class FolderRestore {
   bool is_lost_ = false;       ///< the node could take it over
   boost::json::object begin_;  ///< the parameters of `restore.begin`
 };
+
+/// A date without a zone is read in this machine's, which in a container is often not the user's.
+void print_restore_date(core::WallTime at, Console& console) {
+  const std::time_t seconds = std::chrono::floor<std::chrono::seconds>(at.time_since_epoch()).count();
+  std::tm parts{};
+  std::array<char, 64> text{};
+  ::tzset();
+  if (::localtime_r(&seconds, &parts) == nullptr ||
+      std::strftime(text.data(), text.size(), "%F %T %Z", &parts) == 0)
+    return;
+  console.err << trf("Restoring the files as they were at {}.", text.data()) << '\n';
+  if (seconds > std::time(nullptr) + 1)
+    console.err << tr("Warning: that time is in the future, so you get the current files. If the time zone "
+                      "is not yours, set TZ.")
+                << '\n';
+}
 
 ExitCode cancel_folder_restore(const RestoreOptions& options, const boost::json::value& restorable,
                                Console& console) {
@@ -429,6 +489,7 @@ ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::va
 ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   const auto restorable = restorable_folders(options);
   if (!restorable) return failed(console, restorable.error(), options.json);
+  if (options.at && !options.json) print_restore_date(*options.at, console);
   auto result = ExitCode::kOk;
   for (const RestoreOptions& one : select_restores(options, *restorable)) {
     const auto code = options.cancel ? cancel_folder_restore(one, *restorable, console)

@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/container.hpp"
 #include "core/sha256.hpp"
 #include "core/text.hpp"
 #include "interface/i18n.hpp"
@@ -94,6 +95,19 @@ void create_for_user(const std::filesystem::path& directory, std::error_code& er
   }
 }
 
+/// Empty unless `error` says that a folder cannot be written.
+std::string write_advice(int error) {
+  if (error == EROFS && core::is_in_container())
+    return tr(
+        "In the compose file, remove “:ro” from the folder's line, or add a folder of the host to "
+        "“volumes”. Then run “docker compose up -d”.");
+  if (error == EACCES && core::is_in_container())
+    return trf("The container's user must own the folder. On the host, run “sudo chown -R {}:{}” on it.",
+               ::geteuid(), ::getegid());
+  if (error == EROFS) return tr("Mount its disk for writing.");
+  return error == EACCES ? tr("Run this as a user who can write there.") : "";
+}
+
 }  // namespace
 
 core::Result<RestoreTarget> RestoreTarget::open(const std::filesystem::path& root, bool create) {
@@ -119,7 +133,19 @@ std::unexpected<core::Error> RestoreTarget::failure(std::string_view path, int e
     return core::fail(code, trf("Cannot restore {}: a link or a file is in the place of its folder. Write it "
                                 "elsewhere with --to, and move it there.",
                                 whole));
-  return core::fail(code, trf("Cannot restore {}: {}.", whole, std::generic_category().message(error)));
+  auto text = trf("Cannot restore {}: {}.", whole, std::generic_category().message(error));
+  if (const auto advice = write_advice(error); !advice.empty()) text += ' ' + advice;
+  return core::fail(code, std::move(text));
+}
+
+core::Result<void> RestoreTarget::check_writable(const std::set<std::filesystem::path>& directories) const {
+  int error = 0;
+  for (const auto& directory : directories) {
+    if (::faccessat(AT_FDCWD, directory.c_str(), W_OK, AT_EACCESS) == 0) return {};
+    error = errno;
+  }
+  if (error != EROFS && error != EACCES) return {};
+  return failure({}, error);
 }
 
 void RestoreTarget::adopt(int file) const {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,6 +35,9 @@ class RestoreTarget {
 
   /// With `create`, makes the directory if it is missing; without, a missing one has no files.
   static core::Result<RestoreTarget> open(const std::filesystem::path& root, bool create);
+
+  /// Fails, with advice, if none of these existing directories of the target can be written.
+  core::Result<void> check_writable(const std::set<std::filesystem::path>& directories) const;
 
   /// kInvalidArgument for a path that leaves the directory.
   core::Result<State> state_of(const RestoredFile& file) const;

@@ -286,7 +286,9 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
     Finding& lost = check.error(
         core::message("songs_lost",
                       "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
-                      "If you still have their disk, mount it and restart its node. Otherwise upload "
+                      "If their library folder was removed, or left the setting serve.folder, run “kadenza "
+                      "folder add PATH”. If you still have their disk, mount it and restart its node. "
+                      "Otherwise upload "
                       "them again, or remove them with “kadenza song remove”, or with "
                       "“kadenza folder prune” if you deleted their files.",
                       facts.health->lost.count),

@@ -15,6 +15,7 @@
 
 #include "core/await_on.hpp"
 #include "core/background.hpp"
+#include "core/container.hpp"
 #include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
@@ -23,6 +24,7 @@
 #include "distributed/connectivity/addresses.hpp"
 #include "distributed/domain/config.hpp"
 #include "distributed/domain/methods.hpp"
+#include "interface/link_scope.hpp"
 #include "operations/domain/certifier.hpp"
 #include "operations/domain/code_relay.hpp"
 #include "operations/domain/diagnosis.hpp"
@@ -87,7 +89,7 @@ struct Domain::State {
         resolver(parts.blocking),
         publisher(store, outside_of(web, resolver, parts.cluster.connectivity()), exposer, parts.network),
         port_mapping(parts.options.network->port_mapping),
-        has_public_url(parts.options.public_url.has_value()) {}
+        public_url(parts.options.public_url ? parts.options.public_url->url : "") {}
 
   core::Task<void> follow_document();
   core::Task<void> maintain_certificate();
@@ -116,7 +118,7 @@ struct Domain::State {
   distributed::connectivity::Resolver resolver;
   Publisher publisher;
   const bool port_mapping;
-  const bool has_public_url;
+  const std::string public_url;        ///< empty: not set
   std::function<void()> urls_changed;  ///< null until the start
   std::string installed_chain;
   std::optional<DomainSetup> setup;
@@ -140,7 +142,7 @@ void Domain::State::install_certificate() {
 }
 
 std::vector<domain::LinkBase> Domain::State::links() {
-  if (has_public_url || store.state()->certificate_end() <= store.clock.wall_now()) return {};
+  if (!public_url.empty() || store.state()->certificate_end() <= store.clock.wall_now()) return {};
   return publisher.status().links;
 }
 
@@ -203,6 +205,15 @@ boost::json::value Domain::State::describe() {
   const auto state = store.state();
   if (!state->config) return answer;
   const domain::Config& config = *state->config;
+  if (interface::is_local_link(public_url)) {
+    warnings.emplace_back(core::with_message(
+        {{"code", "local_public_url"}},
+        core::message("domain_hidden_by_public_url",
+                      "This node's links use {}, which works only at home. For links with the domain, set {} "
+                      "to {} and start the node with that setting.",
+                      public_url, core::is_in_container() ? "KADENZA_PUBLIC_URL" : "serve.public-url",
+                      domain::https_url(config.name(), config.port()))));
+  }
   const Publisher::Status& status = publisher.status();
   json::object shown{{"name", config.name()},
                      {"provider", config.provider()},

@@ -16,6 +16,7 @@
 #include "distributed/rpc/udp_socket.hpp"
 #include "net/machine_addresses.hpp"
 #include "operations/cluster_access.hpp"
+#include "operations/container.hpp"
 
 namespace kadenza::operations {
 namespace {
@@ -138,6 +139,7 @@ std::vector<distributed::kademlia::Endpoint> PortExposer::interfaces() const {
 }
 
 std::string PortExposer::lan_address() const {
+  if (has_only_container_addresses()) return "";
   const auto all = interfaces();
   return listener_ && !all.empty() && !is_public(all.front()) ? host_of(all.front()) : "";
 }

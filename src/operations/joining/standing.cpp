@@ -12,6 +12,7 @@
 #include <boost/asio/use_future.hpp>
 #include <fmt/format.h>
 
+#include "core/container.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/document.hpp"
@@ -164,8 +165,10 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   enrolment::StartOptions start{
       .folder = data, .join = options.join, .name = options.name, .may_begin = options.bootstrap.empty()};
   if (saved) start.saved_cluster = saved->cluster;
+  bool is_removed = false;
   start.is_removed = [&](const core::NodeId& self) {
-    return saved && saved->members.was_removed(distributed::cluster::key_of(self));
+    is_removed = saved && saved->members.was_removed(distributed::cluster::key_of(self));
+    return is_removed;
   };
   start.may_leave = [&](const core::NodeId& self) { return check_may_leave(saved, self); };
   start.is_removed_issuer = [&](const core::Digest& authority) {
@@ -185,6 +188,14 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   auto taken = core::spawn_future(io.get_executor(), taking);
   io.run();
   taken.get();
+  // The first token stays in a compose file, and the engine would restart the node for ever.
+  if (!*standing && is_removed && options.join && core::is_in_container()) {
+    core::log::warn("starting without KADENZA_JOIN (--join); clear it, or set a new token. {}",
+                    standing->error().detail);
+    auto without_token = options;
+    without_token.join.reset();
+    return take_standing(without_token, data, clock, contents);
+  }
   if (*standing) {
     KADENZA_TRY_VOID(check_document_present(data, **standing));
     log_standing(**standing, options, data);

@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/container.hpp"
 #include "core/file_system.hpp"
 #include "interface/stopped_node.hpp"
-#include "operations/container.hpp"
 #include "operations/storage/folder_access.hpp"
 
 namespace kadenza::operations {
@@ -43,7 +43,7 @@ core::Result<void> check_owner(const std::filesystem::path& folder) {
 
 core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
   // In a container, the advice on access is the one that can be followed.
-  if (is_in_container()) KADENZA_TRY_VOID(check_folder_access(folder));
+  if (core::is_in_container()) KADENZA_TRY_VOID(check_folder_access(folder));
   KADENZA_TRY_VOID(check_owner(folder));
   KADENZA_TRY_VOID(check_folder_access(folder));
   std::error_code error;

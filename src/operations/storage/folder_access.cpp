@@ -13,12 +13,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/container.hpp"
 #include "core/file_system.hpp"
 #include "core/log.hpp"
 #include "core/shell_word.hpp"
 #include "core/unique_fd.hpp"
 #include "distributed/enrolment/enrolment.hpp"
-#include "operations/container.hpp"
 #include "operations/joining/pending.hpp"
 
 namespace kadenza::operations {
@@ -45,12 +45,14 @@ std::unexpected<core::Error> access_error(const std::filesystem::path& denied,
                                    "The node runs as the user {} and cannot use {} (owner {}, mode {}).",
                                    self, denied.string(), fmt::format("{}:{}", status.st_uid, status.st_gid),
                                    fmt::format("{:o}", status.st_mode & 0777U));
-  if (is_in_container()) {
-    return core::fail(core::Errc::kForbidden,
-                      core::message("volume_of_other_user",
-                                    "{} Set the container's user to that owner, or run “sudo chown -R {}” on "
-                                    "the volume's folder on the host.",
-                                    cause, self));
+  if (core::is_in_container()) {
+    return core::fail(
+        core::Errc::kForbidden,
+        core::message("volume_needs_owner",
+                      "{} On the host, run “sudo chown -R {}” on the mounted folder. For the "
+                      "compose file's data volume, run “docker run --rm -u 0 -v kadenza_data:/v "
+                      "--entrypoint chown kadenza -R {} /v”.",
+                      cause, self, self));
   }
   if (denied.native().size() < folder.native().size()) {
     return core::fail(core::Errc::kForbidden,

@@ -15,6 +15,7 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/sha256.hpp"
+#include "core/shell_word.hpp"
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
 #include "rules/ingest/encoding.hpp"
@@ -178,6 +179,12 @@ void FolderService::launch(const FolderSettings& settings) {
 }
 
 void FolderService::start() {
+  for (const FolderSettings& settings : unconfigured_) {
+    core::log::warn(
+        "{} is no longer in the setting serve.folder, so this node stops reading it. Its files are not "
+        "changed. To read it again, put it back there, or run: kadenza folder add {}",
+        settings.path, core::shell_word(settings.path));
+  }
   for (const FolderSettings& settings : registry_) {
     if (!settings.removed && std::ranges::find(unconfigured_, settings) == unconfigured_.end())
       launch(settings);
