@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/link_scope.hpp"
 
-#include <algorithm>
-#include <array>
 #include <string>
 
-#include <boost/asio/ip/address.hpp>
 #include <boost/url/parse.hpp>
 
+#include "core/local_host.hpp"
 #include "core/loopback.hpp"
 #include "core/message_json.hpp"
-#include "core/private_address.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/qr_code.hpp"
@@ -37,14 +34,7 @@ void print_qr_code(Console& console, const std::string& url) {
 
 bool is_local_link(std::string_view url) {
   const auto parsed = boost::urls::parse_uri(url);
-  if (!parsed) return false;
-  const std::string host = parsed->host_address();
-  boost::system::error_code not_an_address;
-  const auto address = boost::asio::ip::make_address(host, not_an_address);
-  if (!not_an_address) return core::is_private_address(address);
-  constexpr std::array kHomeSuffixes{".local", ".lan", ".home", ".home.arpa", ".internal", ".localhost"};
-  return !host.contains('.') ||
-         std::ranges::any_of(kHomeSuffixes, [&](const char* suffix) { return host.ends_with(suffix); });
+  return parsed && core::is_local_host(parsed->host_address());
 }
 
 void explain_link(Console& console, const std::filesystem::path& data, const std::string& url) {

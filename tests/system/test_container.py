@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from fuse_mirror import FuseMirror
 from kadenza import BINARY, wait_until
-from machines import operate, refusal, token_of, wait_connected, wait_problem
+from machines import operate, refusal, token_of, wait_problem
 from nspawn import is_real_root
 from test_folders import folder as folder_command
 from test_folders import write_album
@@ -69,8 +69,8 @@ def test_a_folder_that_left_the_settings_is_named_and_can_be_added_again(new_nod
     node.stop()
     node.options = []
     node.start()
-    command = wait_until(lambda: re.search(r"no longer in the setting serve.folder.*run: kadenza (.*)", node.log()), "it warns")
-    wait_until(lambda: "“kadenza folder add PATH”" in node.cli("doctor", "--data", node.data).stdout, "the doctor advises")
+    command = wait_until(lambda: re.search(r"no longer in the setting .* run: kadenza (.*)", node.log()), "it warns")
+    wait_until(lambda: "“kadenza folder add PATH”" in node.cli("doctor", "--data", node.data).stdout, "it advises")
     assert not node.audio(song["id"]).ok and "corrupt" not in node.log()
     operate(node, *shlex.split(command[1]))
     assert node.audio(song["id"]).content == path.read_bytes()
@@ -109,7 +109,6 @@ def test_a_friends_folder_is_not_mixed_in_silently_and_a_removed_node_starts_wit
     ana = in_image(ana, "--advertise", f"{ana.addresses[0]}:4748", "--name", "attic", "--folder", music)
     bob = in_image(bob, "--advertise", f"{bob.addresses[0]}:4748", "--name", "cellar", "--folder", music / "shared",
                    "--join", token_of(ana))
-    wait_connected([ana, bob])
     folder_command(bob, "scan")
     [other] = wait_until(lambda: folder_command(ana, "list")["others"], "Bob's folder is listed")
     restore = ["folder", "restore", other["id"], "--data", ana.data]

@@ -17,6 +17,7 @@
 #include "core/background.hpp"
 #include "core/container.hpp"
 #include "core/features.hpp"
+#include "core/local_host.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
 #include "core/message_ids.hpp"
@@ -24,7 +25,6 @@
 #include "distributed/connectivity/addresses.hpp"
 #include "distributed/domain/config.hpp"
 #include "distributed/domain/methods.hpp"
-#include "interface/link_scope.hpp"
 #include "operations/domain/certifier.hpp"
 #include "operations/domain/code_relay.hpp"
 #include "operations/domain/diagnosis.hpp"
@@ -89,7 +89,7 @@ struct Domain::State {
         resolver(parts.blocking),
         publisher(store, outside_of(web, resolver, parts.cluster.connectivity()), exposer, parts.network),
         port_mapping(parts.options.network->port_mapping),
-        public_url(parts.options.public_url ? parts.options.public_url->url : "") {}
+        public_url(parts.options.public_url) {}
 
   core::Task<void> follow_document();
   core::Task<void> maintain_certificate();
@@ -118,7 +118,7 @@ struct Domain::State {
   distributed::connectivity::Resolver resolver;
   Publisher publisher;
   const bool port_mapping;
-  const std::string public_url;        ///< empty: not set
+  const std::optional<interface::PublicUrl> public_url;
   std::function<void()> urls_changed;  ///< null until the start
   std::string installed_chain;
   std::optional<DomainSetup> setup;
@@ -142,7 +142,7 @@ void Domain::State::install_certificate() {
 }
 
 std::vector<domain::LinkBase> Domain::State::links() {
-  if (!public_url.empty() || store.state()->certificate_end() <= store.clock.wall_now()) return {};
+  if (public_url || store.state()->certificate_end() <= store.clock.wall_now()) return {};
   return publisher.status().links;
 }
 
@@ -205,13 +205,13 @@ boost::json::value Domain::State::describe() {
   const auto state = store.state();
   if (!state->config) return answer;
   const domain::Config& config = *state->config;
-  if (interface::is_local_link(public_url)) {
+  if (public_url && core::is_local_host(public_url->host)) {
     warnings.emplace_back(core::with_message(
         {{"code", "local_public_url"}},
         core::message("domain_hidden_by_public_url",
                       "This node's links use {}, which works only at home. For links with the domain, set {} "
                       "to {} and start the node with that setting.",
-                      public_url, core::is_in_container() ? "KADENZA_PUBLIC_URL" : "serve.public-url",
+                      public_url->url, core::is_in_container() ? "KADENZA_PUBLIC_URL" : "serve.public-url",
                       domain::https_url(config.name(), config.port()))));
   }
   const Publisher::Status& status = publisher.status();
