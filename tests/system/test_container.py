@@ -14,8 +14,9 @@ from pathlib import Path
 import pytest
 from fuse_mirror import FuseMirror
 from kadenza import BINARY, wait_until
-from machines import operate, refusal, token_of, wait_problem
+from machines import first_node, next_node, operate, refusal, token_of, wait_problem
 from nspawn import is_real_root
+from test_folder_backup import add
 from test_folders import folder as folder_command
 from test_folders import write_album
 
@@ -29,6 +30,17 @@ def in_image(host, *options):
     node.environment = lambda: environment(KADENZA_CONTAINER="true")
     node.scheme = "https"
     return node.start()
+
+
+def at_terminal(node, answer, *arguments):
+    keyboard, terminal = pty.openpty()
+    try:
+        os.write(keyboard, f"{answer}\n".encode())
+        return subprocess.run([BINARY, *arguments, "--data", node.data], env=node.environment(), stdin=terminal,
+                              capture_output=True, text=True, timeout=60)
+    finally:
+        os.close(keyboard)
+        os.close(terminal)
 
 
 def test_a_node_that_knows_only_its_containers_address_names_the_settings(hosts):
@@ -101,6 +113,9 @@ def test_a_restore_explains_its_target_and_its_date(hosts, tmp_path):
     assert on_disk.returncode == 0 and len(list(copy.rglob("*.mp3"))) == len(songs)
     assert "folder remove" not in on_disk.stdout
 
+    shutil.rmtree(music / "Ana")
+    assert "restart the container" in folder_command(node, "scan", expect=1)["folders"][0]["problem"]["detail"]
+
 
 def test_a_friends_folder_is_not_mixed_in_silently_and_a_removed_node_starts_with_its_token(hosts, tmp_path):
     lan, music = hosts.lan(), tmp_path / "music"
@@ -111,14 +126,9 @@ def test_a_friends_folder_is_not_mixed_in_silently_and_a_removed_node_starts_wit
                    "--join", token_of(ana))
     folder_command(bob, "scan")
     [other] = wait_until(lambda: folder_command(ana, "list")["others"], "Bob's folder is listed")
-    restore = ["folder", "restore", other["id"], "--data", ana.data]
-    keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"n\n")
-    asked = subprocess.run([BINARY, *restore], env=ana.environment(), stdin=terminal, capture_output=True, text=True)
-    os.close(keyboard)
-    os.close(terminal)
+    asked = at_terminal(ana, "n", "folder", "restore", other["id"])
     assert asked.returncode == 1 and "Nothing was restored" in asked.stderr
-    script = ana.cli(*restore, input="")
+    script = ana.cli("folder", "restore", other["id"], "--data", ana.data)
     assert script.returncode == 0 and "mixed with yours" in script.stderr
 
     operate(ana, "cluster", "remove", "cellar", "--yes")
@@ -126,6 +136,22 @@ def test_a_friends_folder_is_not_mixed_in_silently_and_a_removed_node_starts_wit
     bob.stop()
     wait_problem(bob.start(), "own_node_removed")
     assert "starting without KADENZA_JOIN" in bob.log()
+
+
+def test_a_sleeping_friends_folder_at_the_same_path_is_not_offered_for_takeover(hosts, tmp_path):
+    lan, music = hosts.lan(), tmp_path / "music"
+    write_album(music, "One", 0, 1)
+    ana = first_node(hosts.host(lan)).start()
+    bob = next_node(hosts.host(lan), ana).start()
+    own, other = (add(node, music) for node in (ana, bob))
+    wait_until(lambda: folder_command(ana, "list")["others"], "Bob's folder is listed")
+    bob.stop()
+    wait_until(lambda: not all(node["healthy"] for node in ana.json("/network")["nodes"]), "Bob is offline")
+    assert folder_command(ana, "restore", music)["present"] == 1
+    assert "--yes" not in ana.cli("folder", "restore", other, "--data", ana.data).stdout
+    asked = at_terminal(ana, "n", "folder", "restore", other, "--yes")
+    assert asked.returncode == 1 and "has its own folder" in asked.stderr
+    assert [one["id"] for one in folder_command(ana, "list")["folders"]] == [own]
 
 
 def plain(sender, address, path, *headers, body=None):

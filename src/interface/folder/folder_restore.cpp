@@ -225,8 +225,8 @@ class FolderRestore {
       const auto plan = ask_node(options_.data, "restore.plan", {{"folder", options_.folder}});
       const bool is_empty = core::json_number(report, "restored") + core::json_number(report, "present") == 0;
       if (options_.at || is_empty || (plan && !core::json_flag(*plan, "lost"))) return;
-      const auto is_there = [this](const auto& own) { return core::json_text(own, "path") == to_; };
-      const bool is_taken = is_lost_ && std::ranges::any_of(list_of(restorable_, "folders"), is_there);
+      if (plan && is_friends_namesake(folder_, *plan)) return;
+      const bool is_taken = is_lost_ && own_folder_at_target() != nullptr;
       out << trf("To read it in place on this node, run: {}",
                  is_taken ? restore_command(options_.folder) + " --yes" : add_command_for(options_, report))
           << '\n';
@@ -259,6 +259,22 @@ class FolderRestore {
     });
   }
 
+  const boost::json::value* own_folder_at_target() const {
+    for (const auto& own : list_of(restorable_, "folders")) {
+      if (core::json_text(own, "path") == to_) return &own;
+    }
+    return nullptr;
+  }
+
+  /// Whether `other` only shares its path with this node's folder, as all do that use the compose file: its
+  /// node is still a member, or it was somebody else's. Taking it over would displace this node's folder.
+  bool is_friends_namesake(const boost::json::value& other, const boost::json::value& plan) const {
+    const auto* own = own_folder_at_target();
+    if (own == nullptr) return false;
+    return core::json_flag(plan, "offline") ||
+           (core::json_flag(plan, "removed") && text_of(other, "owner") != text_of(*own, "owner"));
+  }
+
   /// Whether the restore concerns the node's scans or repair. An older node cannot be told.
   bool is_known_to_node() const {
     return restorable_.as_object().contains("restores") && !options_.dry_run &&
@@ -282,8 +298,17 @@ class FolderRestore {
                    << '\n';
       print_folder_options(plan, console_);
     }
+    const bool displaces = is_friends_namesake(folder_, plan);
+    if (displaces) {
+      console_.err
+          << trf("Warning: this node has its own folder at {}. The folder of {} would replace it and "
+                 "take in its files, and its own backup and history could be deleted. Go on only if "
+                 "that was your machine, and it is gone for good.",
+                 printable(to_), text_of(folder_, "node"))
+          << '\n';
+    }
     reads_it_ =
-        options_.confirmed ||
+        (options_.confirmed && !(displaces && may_ask)) ||
         (may_ask && confirms(console_, tr("Restore it there, and read it on this node from now on? [y/N] ")));
     if (!reads_it_)
       return core::fail(
@@ -340,6 +365,8 @@ class FolderRestore {
       if (core::json_text(other, "path") != root_) continue;
       const auto plan = ask_node(options_.data, "restore.plan", {{"folder", text_of(other, "id")}});
       if (!plan || !core::json_flag(*plan, "lost")) continue;
+      const auto found = ask_node(options_.data, "folder.find", {{"folder", text_of(other, "id")}});
+      if (is_friends_namesake(found ? *found : other, *plan)) continue;
       return core::fail(core::Errc::kConflict,
                         trf("This node's folder {} lacks no file, but the node {} had another folder at that "
                             "path. If that was your machine, run: {}",

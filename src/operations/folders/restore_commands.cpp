@@ -48,6 +48,8 @@ RestoreAnswer plan_restore(FolderService& service, boost::json::object params) {
   KADENZA_CO_TRY(const auto options, co_await service.options_of(found));
   const auto& settings = options.settings;
   boost::json::object answer{{"lost", reader != Reader::kThisNode && reader != Reader::kOnline},
+                             {"offline", reader == Reader::kOffline},
+                             {"removed", reader == Reader::kRemoved},
                              {"all_files", settings.all_files},
                              {"browsable", settings.browsable},
                              {"guess", settings.guess},

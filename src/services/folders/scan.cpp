@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/blocking.hpp"
+#include "core/container.hpp"
 #include "core/song_editor.hpp"
 #include "rules/ingest/text.hpp"
 #include "services/folders/album_import.hpp"
@@ -69,6 +70,12 @@ class Scan : public std::enable_shared_from_this<Scan> {
                               "{} has no music, so its disk seems to be offline. If you have replaced the "
                               "disk, run “kadenza folder restore”.",
                               root);
+      if (core::is_in_container()) {
+        outcome.offline = core::message(
+            "folder_offline_in_container",
+            "{} If the host has mounted the disk since the container started, just restart the container.",
+            *outcome.offline);
+      }
       co_return outcome;
     }
     context_.referenced_songs.set_offline(folder_.settings.path, false);
