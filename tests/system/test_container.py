@@ -16,6 +16,7 @@ from fuse_mirror import FuseMirror
 from kadenza import BINARY, wait_until
 from machines import first_node, next_node, operate, refusal, token_of, wait_problem
 from nspawn import is_real_root
+from retention.world import control
 from test_folder_backup import add
 from test_folders import folder as folder_command
 from test_folders import write_album
@@ -146,7 +147,7 @@ def test_a_sleeping_friends_folder_at_the_same_path_is_not_offered_for_takeover(
     own, other = (add(node, music) for node in (ana, bob))
     wait_until(lambda: folder_command(ana, "list")["others"], "Bob's folder is listed")
     bob.stop()
-    wait_until(lambda: not all(node["healthy"] for node in ana.json("/network")["nodes"]), "Bob is offline")
+    wait_until(lambda: control(ana, "restore.plan", folder=other)["lost"], "Bob is offline")
     assert folder_command(ana, "restore", music)["present"] == 1
     assert "--yes" not in ana.cli("folder", "restore", other, "--data", ana.data).stdout
     asked = at_terminal(ana, "n", "folder", "restore", other, "--yes")
