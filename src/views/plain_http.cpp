@@ -31,7 +31,6 @@ bool may_have_left_tls(const http::request_header<>& head) {
 
 Response refuse_plain_http(const http::request_header<>& head, const boost::asio::ip::address& peer,
                            bool port_has_tls) {
-  constexpr auto kStatus = http::status::upgrade_required;
   const bool is_browser = head[http::field::accept].find("text/html") != std::string_view::npos;
   if (!port_has_tls || may_have_left_tls(head)) {
     const auto advice = core::message(
@@ -39,12 +38,12 @@ Response refuse_plain_http(const http::request_header<>& head, const boost::asio
         "This node does not accept plain HTTP from {}. If that is your reverse proxy, add its address or "
         "network to the setting trusted-proxies (KADENZA_TRUSTED_PROXIES), and restart the node.",
         peer.to_string());
-    return is_browser ? text_response(kStatus, "text/plain; charset=utf-8", advice)
-                      : problem(kStatus, "https_needed", advice);
+    return is_browser ? text_response(http::status::upgrade_required, "text/plain; charset=utf-8", advice)
+                      : problem(http::status::upgrade_required, "https_needed", advice);
   }
   const auto url = "https://" + std::string(head[http::field::host]);
   if (!is_browser || head.method() != http::verb::get || !head.target().starts_with('/')) {
-    return problem(kStatus, "https_needed",
+    return problem(http::status::upgrade_required, "https_needed",
                    core::message("https_required",
                                  "This address requires https for connections from other machines: {}", url));
   }
