@@ -1057,6 +1057,7 @@ export const messages = {
   'together.add_only': 'Guests can only add songs',
   'together.add_only.about': 'Only you can pause, skip and reorder.',
   'together.add_only.notice': 'The host controls playback. You can add songs.',
+  'together.older_node': 'This needs a newer Kadenza on the node. Ask an admin to update it.',
   'together.remove': 'Remove',
   'together.remove.named': 'Remove {user}',
   'together.leave': 'Leave',

@@ -1054,6 +1054,7 @@ export const messages: Messages = {
   'together.add_only': 'Los invitados solo pueden añadir canciones',
   'together.add_only.about': 'Solo tú puedes pausar, saltar y reordenar.',
   'together.add_only.notice': 'El anfitrión controla la reproducción. Puedes añadir canciones.',
+  'together.older_node': 'Esto necesita un Kadenza más reciente en el nodo. Pide a un administrador que lo actualice.',
   'together.remove': 'Quitar',
   'together.remove.named': 'Quitar a {user}',
   'together.leave': 'Salir',

@@ -17,11 +17,7 @@
       >
       <span class="muted">{joined(t('queue.elsewhere'), queue.client.replace(/ #\w+$/, ''))}</span>
     </p>
-    <button
-      class="button small primary"
-      onclick={() => player.playSongs(queue.songs, queue.current, queue.position_ms / 1000)}
-      >{t('queue.continue')}</button
-    >
+    <button class="button small primary" onclick={() => player.resume(queue)}>{t('queue.continue')}</button>
     <button class="icon" aria-label={t('action.dismiss')} onclick={dismissQueueElsewhere}><X size={18} /></button>
   </section>
 {/if}

@@ -17,6 +17,7 @@ import { closeDialog } from '../ui/dialogs.svelte';
 import { afterFirstView } from '../ui/first_view.svelte';
 import { annotations } from './annotations.svelte';
 import { PlayCounter, recordPlay, sendPlays } from './plays';
+import { tagOf } from './queue_tag';
 
 const saveEveryMs = 30_000;
 const saveDelayMs = 1_000;
@@ -44,7 +45,9 @@ export function dismissQueueElsewhere(): void {
 async function readQueue(): Promise<void> {
   const queue = await savedQueue().catch(() => null);
   const offer =
-    queue?.songs[queue.current] && queue.client !== client() && queue.changed !== localStorage.getItem(dismissedKey);
+    queue?.songs[queue.current] &&
+    !queue.client.startsWith(client()) &&
+    queue.changed !== localStorage.getItem(dismissedKey);
   elsewhere = offer && !player.playing ? queue : null;
 }
 
@@ -54,8 +57,9 @@ function writeQueue(closing = false): void {
   const { entries, index } = queue;
   if (index < 0) return;
   const from = Math.max(0, Math.min(index - songsMax / 10, entries.length - songsMax));
-  const songs = entries.slice(from, from + songsMax).map(({ song }) => song.id);
-  const saved = { songs, current: index - from, position_ms: Math.round(timeS * 1000), client: client() };
+  const part = { ...queue, entries: entries.slice(from, from + songsMax), index: index - from };
+  const songs = part.entries.map(({ song }) => song.id);
+  const saved = { songs, current: part.index, position_ms: Math.round(timeS * 1000), client: client() + tagOf(part) };
   const headers = { Authorization: `Bearer ${access.token}`, 'Content-Type': 'application/json' };
   const init = { method: 'PUT', headers, body: JSON.stringify(saved), keepalive: true };
   (closing && !connection.offlineMode ? fetch('api/v1/me/queue', init) : saveQueue(saved)).catch(() => {});

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+import type { SavedQueue as QueueOnNode } from '../api/personal';
 import type { DerivedFacts, Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { connection } from '../library/connection.svelte';
 import { kept } from '../library/kept.svelte';
+import { restored } from '../personal/queue_tag';
 import { preferences } from '../preferences.svelte';
 import { toast } from '../ui/toasts.svelte';
 import { Continuation } from './continuation';
@@ -224,6 +226,14 @@ export class Player {
     });
   }
 
+  /** Continues the queue that another device has saved. */
+  resume(saved: QueueOnNode): void {
+    this.#choose(saved.songs.slice(saved.current, saved.current + 1), () => {
+      this.#commit(restored(this.#outgoing, saved), saved.position_ms / 1000);
+      this.#picked = true;
+    });
+  }
+
   playShuffled(songs: Song[], rest: queues.Rest | null = null): void {
     const from = (queue: queues.Queue): queues.Queue =>
       queues.playAll({ ...queue, unshuffled: [] }, songs, Math.floor(Math.random() * songs.length), Math.random, rest);
@@ -265,9 +275,11 @@ export class Player {
     this.#picked = true;
   }
 
-  /** To Up next. */
-  add(songs: Song[], where: 'next' | 'last'): void {
-    this.#edit((queue) => queues.add(queue, songs, where));
+  /** To Up next. With `title`, a toast confirms it once it is stored. */
+  add(songs: Song[], where: 'next' | 'last', title?: string): void {
+    if (this.onlyAdds && songs.length > 0) return this.shared!.suggest(songs, where);
+    const stored = () => title && toast(t(where === 'next' ? 'queue.added_next' : 'queue.added', { title }));
+    this.#act(() => this.#commit(queues.add(this.queue, songs, where), undefined, stored));
   }
 
   /** To the end of the list. */
@@ -419,11 +431,12 @@ export class Player {
   }
 
   /** With `atS`, the current entry starts there. */
-  #commit(queue: queues.Queue, atS?: number): void {
-    if (this.shared) return this.shared.commit(queue, atS);
+  #commit(queue: queues.Queue, atS?: number, stored?: () => void): void {
+    if (this.shared) return this.shared.commit(queue, atS, stored);
     this.#superseded = false;
     this.#replaceQueue(queue);
     if (atS !== undefined) this.playback.begin(atS);
+    stored?.();
   }
 
   #replaceQueue(queue: queues.Queue): void {

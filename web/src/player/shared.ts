@@ -33,11 +33,11 @@ export interface Shared {
   /** Runs a listener's command, after rewinding what ran by unheard. */
   act(command: () => void): void;
   /** Stores an edit of `queue`. With `atS`, its current entry starts there. */
-  commit(queue: Queue, atS?: number): void;
+  commit(queue: Queue, atS?: number, stored?: () => void): void;
   /** Stores `queue` with the songs that continue it. */
   extend(queue: Queue): void;
   /** A guest's choice joins Up next instead of replacing everybody's queue. */
-  suggest(songs: Song[]): void;
+  suggest(songs: Song[], where?: 'next' | 'last'): void;
   mayRemove(key: number): boolean;
   update(song: Song): void;
   setSleep(sleep: Sleep): void;

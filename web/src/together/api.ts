@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { access, request, withQuery, type ApiError } from '../api/client';
 import type { Schemas, Song } from '../api/types';
+import { t } from '../i18n/index.svelte';
+import { Explained } from '../ui/attempt';
 
 export type SessionEntry = Schemas['SessionEntry'];
 export type Device = Schemas['Device'];
@@ -33,8 +35,10 @@ export async function sendCommand(host: string, command: Command, known?: Sessio
   try {
     return withEntries(await request('POST', path, { id: newId(), ...command }), known);
   } catch (error) {
+    if ((error as ApiError).status !== 400) throw error;
+    if (['sleep', 'arrange'].includes(command.action)) throw new Explained(t('together.older_node'));
     // An older node takes a shuffled queue only without its former order.
-    if (command.action !== 'load' || !command.unshuffled || (error as ApiError).status !== 400) throw error;
+    if (command.action !== 'load' || !command.unshuffled) throw error;
     return sendCommand(host, { ...command, unshuffled: undefined }, known);
   }
 }

@@ -28,11 +28,25 @@ export const settingsOf = ({ rest, radio, unshuffled, nextKey }: Settings): Sett
 export const firstLoaded = ({ entries, index }: Queue): number =>
   Math.max(0, Math.min(index - playedKept, entries.length - loadedMax));
 
-/** The command `id` that loads a queue into a session, and what is left over. */
-export function split(queue: Queue, atS: number, id: number): { command: Command; backlog: Backlog } {
+/**
+ * A session stores no origin, so the ids tell other devices where the radio begins. A command numbers its entries from
+ * its own id, which is moved so that the radio at their end starts at a multiple of this.
+ */
+const radioIds = 2 ** 28;
+
+export function idFor(id: number, entries: Entry[]): number {
+  const others = entries.map(({ origin }) => origin === 'radio').lastIndexOf(false) + 1;
+  return others === entries.length ? id : Math.ceil(id / radioIds) * radioIds - others;
+}
+
+export const radioStart = (entries: SessionEntry[]): number =>
+  entries.map(({ id, up_next }) => up_next || (id >= radioIds && id % radioIds < entriesMax)).lastIndexOf(false) + 1;
+
+/** The command that loads a queue into a session, and what is left over. */
+export function split(queue: Queue, atS: number, newId: number): { command: Command; backlog: Backlog } {
   const from = firstLoaded(queue);
   const entries = queue.entries.slice(from, from + loadedMax);
-  const index = Math.max(0, queue.index - from);
+  const [id, index] = [idFor(newId, entries), Math.max(0, queue.index - from)];
   const up_next = upNext({ ...queue, entries, index }).length;
   const position_ms = Math.round(atS * 1000);
   const [before, after] = [queue.entries.slice(0, from), queue.entries.slice(from + loadedMax)];

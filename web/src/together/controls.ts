@@ -14,6 +14,8 @@ import { lastHeard } from './timeline';
 
 /** One tap of a guest on a long list must not fill the queue, so it also takes at most half of the room. */
 const guestSongsMax = 100;
+/** A tab silences the one that plays if no node has taken its Pause by then. */
+const tabPauseMs = 1_000;
 
 /** Turns what a person does in the player into commands of the followed session. */
 export class SessionControls extends FollowedSession implements Shared {
@@ -43,18 +45,19 @@ export class SessionControls extends FollowedSession implements Shared {
     void attempt(() => this.rewindIfUnheard().then(command));
   }
 
-  commit(queue: Queue, atS?: number): void {
+  commit(queue: Queue, atS?: number, stored?: () => void): void {
     const plan = this.plan(queue, { id: newId(), atS });
     if (!this.#permits(plan.commands)) return;
     if (atS !== undefined) this.#rejoin();
-    void attempt(() => this.store(plan));
+    void attempt(() => this.store(plan).then(stored));
   }
 
-  async suggest(all: Song[]): Promise<void> {
+  async suggest(all: Song[], where?: 'next' | 'last'): Promise<void> {
     const room = entriesMax - this.session.entries.length + this.index;
     const [songs, id] = [all.slice(0, Math.min(guestSongsMax, Math.max(1, room / 2))), newId()];
     this.songs.learn(songs);
-    const command: Command = { action: 'add', id, songs: songs.map((song) => song.id), place: 'up_next' };
+    const place = where === 'next' ? where : 'up_next';
+    const command: Command = { action: 'add', id, songs: songs.map((song) => song.id), place };
     if (!(await attempt(() => this.send(command)))) return;
     const playNow = { label: t('together.play_now'), run: () => player.playEntry(id) };
     const undo = (): void => {
@@ -90,8 +93,15 @@ export class SessionControls extends FollowedSession implements Shared {
 
   /** Whatever becomes of the command, this device falls silent. */
   pause(): void {
-    if (this.sounds && (!this.mayControl || !connection.reachable)) this.pauseHere();
-    else this.act(() => void this.#control({ action: 'pause' }).then((done) => done || this.pauseHere()));
+    if (this.sounds && (!this.mayControl || !connection.reachable)) return this.pauseHere();
+    const timer = this.isOutput && !this.sounds ? setTimeout(() => this.#silenceTab(), tabPauseMs) : undefined;
+    this.act(async () => ((await this.#control({ action: 'pause' })) ? clearTimeout(timer) : this.pauseHere()));
+  }
+
+  #silenceTab(): void {
+    player.announce();
+    // A node dates a late Pause by its arrival.
+    if (this.sole && !this.runs) this.seek(this.timeS);
   }
 
   /** Taking out an earbud sends the same key, which must not stop the music for friends. */

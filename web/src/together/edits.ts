@@ -2,7 +2,7 @@
 // Turns the difference between a session's queue and an edited one into commands. Pure.
 import { currentEntry, keysOf, type Entry, type Queue } from '../player/queue';
 import { entriesMax, type Command, type Session, type SessionEntry } from './api';
-import { firstLoaded, loadedMax, settingsOf, songIds, split, type Backlog } from './backlog';
+import { firstLoaded, idFor, loadedMax, settingsOf, songIds, split, type Backlog } from './backlog';
 import type { Cursor } from './timeline';
 
 /** The queue before the edit, at `timeMs`. `entries` are the session's, as the player has them. */
@@ -48,7 +48,7 @@ function fits({ before, after }: Held, { entries, index }: Queue): boolean {
  * A new list is loaded. Anything else becomes skips, removals and additions, which merge with other people's. `result`
  * tracks their effect on a node, and `arrange` settles what is left.
  */
-export function plan(held: Held, queue: Queue, { user, id, atS, refills }: Options): Plan {
+export function plan(held: Held, queue: Queue, { user, id: newId, atS, refills }: Options): Plan {
   const { session, timeMs } = held;
   const [current, isHost] = [currentEntry(queue), session.host === user];
   const was = keysOf(held.entries).indexOf(current?.key ?? 0);
@@ -63,6 +63,7 @@ export function plan(held: Held, queue: Queue, { user, id, atS, refills }: Optio
   const stored = new Map(held.entries.flatMap(({ key }, at) => (stays(at) ? [[key, session.entries[at]]] : [])));
   const fresh = part.filter(({ key }) => !stored.has(key));
   const [chosen, others] = loads ? [[], fresh] : [fresh.filter(isChosen), fresh.filter((one) => !isChosen(one))];
+  const id = idFor(newId, [...chosen, ...others]);
   const wanted = new Set(part.map(({ key }) => stored.get(key)));
   const result = [...stored.values()].filter((entry) => wanted.has(entry));
   const removed = [...stored.values()].filter((entry) => !wanted.has(entry));

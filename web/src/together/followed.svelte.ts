@@ -7,7 +7,7 @@ import { keysOf, shuffle, unshuffle, type Entry, type Queue } from '../player/qu
 import type { Saved } from '../player/saved_queue';
 import type { Shared, Sleep } from '../player/shared';
 import { lookUpSongs, newId, othersListen, type Command, type Device, type Session } from './api';
-import { checked, continuationId, settingsOf, songIds, without, type Backlog } from './backlog';
+import { checked, continuationId, radioStart, settingsOf, songIds, without, type Backlog } from './backlog';
 import { plan, type Plan } from './edits';
 import { Output, type Programme } from './output.svelte';
 import { stillDecides } from './reconnect';
@@ -63,10 +63,12 @@ export class FollowedSession implements Programme {
   readonly #host = $derived(this.session.host);
   readonly open = $derived(this.session.open);
   readonly #repeat = $derived(this.session.timeline.repeat);
+  readonly #radioStart = $derived(radioStart(this.#listed));
   readonly entries: Entry[] = $derived(
-    this.#listed.map((entry) => {
+    this.#listed.map((entry, at) => {
       const local = this.#backlog.sent.get(entry.id);
-      const origin = entry.up_next ? 'chosen' : local?.origin === 'radio' ? 'radio' : undefined;
+      const isRadio = local ? local.origin === 'radio' : at >= this.#radioStart;
+      const origin = entry.up_next ? 'chosen' : isRadio ? 'radio' : undefined;
       return {
         key: local?.key ?? entry.id,
         song: this.songs.of(entry),
@@ -226,7 +228,12 @@ export class FollowedSession implements Programme {
     if (sleep.kind === 'off' && !this.me?.sleep_at_ms && !this.me?.sleep_after_song && !this.replica.busy)
       return Promise.resolve();
     const sleep_at_ms = sleep.kind === 'at' ? Math.round(sleep.time - Date.now() + this.now()) : undefined;
-    return this.send({ action: 'sleep', sleep_at_ms, sleep_after_song: sleep.kind === 'end' });
+    return this.send({ action: 'sleep', sleep_at_ms, sleep_after_song: sleep.kind === 'end' }).catch((error) => {
+      // The output carries out its own timer. That of a remote control is void.
+      if (this.sounds) return;
+      this.#seen.sleep = undefined;
+      throw error;
+    });
   }
 
   protected plan(queue: Queue, options: { id: number; atS?: number; refills?: boolean }): Plan {

@@ -18,6 +18,8 @@ interface Pending {
 /** This tab's copy of a session: what the nodes last said, plus the expected effect of the commands under way. */
 export class Replica {
   session: Session;
+  /** A command has waited too long for its reply. */
+  stalled = $state(false);
 
   #confirmed: Session;
   #confirmedAt = performance.now();
@@ -82,7 +84,10 @@ export class Replica {
     const { commands, expected, condition } = pending;
     this.#pending.push(pending);
     this.#show();
-    const timer = expected && setTimeout(() => this.on.noNode(), replyTimeoutMs);
+    const timer = setTimeout(() => {
+      this.stalled = true;
+      if (expected) this.on.noNode();
+    }, replyTimeoutMs);
     const sent = this.#sending.then(async () => {
       try {
         const [{ action }] = commands;
@@ -100,6 +105,7 @@ export class Replica {
       } finally {
         clearTimeout(timer);
         this.#pending.shift();
+        this.stalled &&= this.busy;
         this.#show();
       }
     });

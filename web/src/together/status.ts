@@ -55,8 +55,8 @@ function soundOf(together: Together): Status | null {
     const rejoin = { label: t(`devices.${interruption}.action`), run: async () => followed.play() };
     return { text: t(`devices.${interruption}`), urgent: true, actions: [rejoin] };
   }
-  if (!together.presence.connected) return { text: t('devices.disconnected'), actions: [] };
-  if (followed.isOutput && !followed.sounds && !together.presence.tabs.alone)
+  if (!together.presence.connected || followed.replica.stalled) return { text: t('devices.disconnected'), actions: [] };
+  if (followed.isOutput && !followed.sounds && followed.runs && !together.presence.tabs.alone)
     return { text: t('devices.other_tab'), actions: [] };
   if (!followed.listens && !followed.session.participants.some(({ device, online }) => device && online))
     return { text: t('devices.no_output'), actions: [] };

@@ -50,6 +50,8 @@ export class Together implements Place {
   /** The other devices that played at the last look, and the one to follow once it plays the session. */
   #playing: string[] = [];
   #awaited: string | undefined;
+  /** The output that this device last controlled, until its listener does something else. */
+  #controlled: string | undefined;
 
   constructor(account: string) {
     this.#followingKey = `kadenza.following.${account}`;
@@ -123,7 +125,7 @@ export class Together implements Place {
         if (!(error instanceof ApiError && error.problem.message_id === 'listening_device_silent')) throw error;
         const saved = await savedQueue();
         if (saved.songs[saved.current]?.id !== from!.song_id) throw error;
-        return player.playSongs(saved.songs, saved.current, saved.position_ms / 1000);
+        return player.resume(saved);
       }
       await this.followed?.rewindIfUnheard();
       await this.#enter((from ?? this).following ?? this.user, { action: 'output', device: this.device });
@@ -207,6 +209,7 @@ export class Together implements Place {
     }
     if (!session) return;
     this.#take(session, events.attach);
+    this.#regain(session);
     this.#attend(session);
     this.#shareWithTabs();
   }
@@ -221,6 +224,13 @@ export class Together implements Place {
       session.host === this.user && this.#memory.seen?.timeMs === session.timeline.time_ms,
     );
     this.#update(this.followed!, session);
+  }
+
+  /** An output that went on by itself empties the session. The list of devices may say so sooner or later. */
+  #regain({ open, participants }: Session): void {
+    if (this.#moves > 0 || !this.leads || document.hidden || open || participants[0].device) return;
+    const output = this.others.find(({ id, following, song_id }) => id === this.#controlled && !following && song_id);
+    if (output) this.control(output).catch(() => {});
   }
 
   /**
@@ -283,23 +293,21 @@ export class Together implements Place {
     this.#wokeAt = null;
     if (this.followed) return;
     this.#uses += 1;
-    this.#awaited = undefined;
+    this.#awaited = this.#controlled = undefined;
     const rejoins = this.#moves === 0 && !!this.following;
     this.#memory.noteOwnUse(rejoins || !this.presence.connected);
     if (rejoins) this.#unfollow();
   }
 
   #update(followed: SessionControls, session: Session): void {
-    const output = followed.me?.device;
+    const output = (this.#controlled = followed.isHost ? (followed.me?.device ?? this.#controlled) : undefined);
     followed.replica.receive(session);
     this.#remember();
     if (this.#moves > 0 || !this.leads) return;
     const { open, entries } = followed.session;
     if (!followed.me || (!open && !followed.me.device && entries.length === 0)) {
       this.#unfollow();
-      // The output went on by itself while this remote control slept.
-      const released = this.others.find(({ id, following, song_id }) => id === output && !following && song_id);
-      if (released && followed.isHost) this.control(released).catch(() => {});
+      this.#controlled = output;
     } else if (!this.#isAlone) {
       this.#hadCompany = true;
       this.#aloneTimer = void clearTimeout(this.#aloneTimer);
@@ -443,6 +451,7 @@ export class Together implements Place {
   #detach(): void {
     this.#aloneTimer = void clearTimeout(this.#aloneTimer);
     this.#hadCompany = false;
+    this.#controlled = undefined;
     this.followed?.close();
     player.unfollow();
     this.followed = null;

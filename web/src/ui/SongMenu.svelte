@@ -28,16 +28,11 @@
   import ExplainedItem from './ExplainedItem.svelte';
   import Menu from './Menu.svelte';
   import Subject from './Subject.svelte';
-  import { toast } from './toasts.svelte';
 
   let { song, context = false, onremove }: { song: Song; context?: boolean; onremove?: () => void } = $props();
 
   const hasFolders = hasBrowsableFolders();
-
-  function queue(where: 'next' | 'last') {
-    player.add([song], where);
-    toast(t(where === 'next' ? 'queue.added_next' : 'queue.added', { title: song.title }));
-  }
+  const queue = (where: 'next' | 'last') => player.add([song], where, song.title);
 </script>
 
 <Menu label={t('song.more', { title: song.title })} {context}>
@@ -45,7 +40,7 @@
   {#snippet heading()}
     <Subject title={song.title} detail={song.artist} song={song.cover_hash ? song.id : null} version={song.cover_hash} seed={song.album_id ?? song.artist_id} />
   {/snippet}
-  <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
+  {#if player.mayControl}<button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>{/if}
   <button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
   <button role="menuitem" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs: [song] })}><ListPlus size={18} /> {t('playlist.add')}</button>
   {#if onremove}<button role="menuitem" onclick={onremove}><ListX size={18} /> {t('playlist.remove')}</button>{/if}

@@ -15,7 +15,6 @@
   import { attempt } from './attempt';
   import { openDialog } from './dialogs.svelte';
   import ExplainedItem from './ExplainedItem.svelte';
-  import { toast } from './toasts.svelte';
 
   interface Props {
     /** Called when an item is chosen: a card has not read its songs yet. */
@@ -31,11 +30,7 @@
     const [read, title, shared] = [songs(), name, item];
     void attempt(async () => use(await read, title, shared));
   }
-  const queue = (where: 'next' | 'last') =>
-    withSongs((all, title) => {
-      player.add(all, where);
-      toast(t(where === 'next' ? 'queue.added_next' : 'queue.added', { title }));
-    });
+  const queue = (where: 'next' | 'last') => withSongs((all, title) => player.add(all, where, title));
   const addToPlaylist = () => withSongs((all) => openDialog(import('../playlists/AddDialog.svelte'), { songs: all }));
   const saveZip = () =>
     withSongs(async (all, title, shared) =>
@@ -43,7 +38,9 @@
     );
 </script>
 
-<button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
+{#if player.mayControl}
+  <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
+{/if}
 <button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
 <button role="menuitem" onclick={addToPlaylist}><ListPlus size={18} /> {t('playlist.add')}</button>
 {#if item}

@@ -422,6 +422,58 @@ it('obeys what a remote control did while its output was offline', async () => {
   await expect.poll(() => laptop.queued()).toEqual(['One', 'Two', 'Four']);
 });
 
+it('controls an output again that went on by itself, also if the list of devices is late', async () => {
+  await download();
+  const remote = await openRemote();
+  await remote.visit(album);
+  await remote.page.evaluate((host) => {
+    const { fetch } = window;
+    window.fetch = async (...request) => {
+      const response = await fetch(...request);
+      if (!response.ok || !response.url.includes('/me/events')) return response;
+      const events = await response.json();
+      for (const device of events.devices) device.following = host;
+      if (!events.session.participants[0].device) window.fetch = fetch;
+      return Response.json({ ...events, version: window.fetch === fetch ? undefined : events.version });
+    };
+  }, user);
+  await whileOffline(() => laptop.tap('Three'));
+  await remote.dock.getByText('Three').waitFor();
+  await remote.enqueue('One', 'Add to queue');
+  await expect.poll(() => laptop.queued()).toEqual(['One', 'Two', 'Three', 'One', 'Four']);
+});
+
+it('pauses from a second tab while the node is frozen, and confirms nothing else', async () => {
+  const tab = new Listener(account, await laptop.page.context().newPage(), laptop.complaints);
+  await tab.page.goto(node.url + album);
+  await tab.dock.getByText('Sound is in another tab').waitFor();
+  await tab.button('More options for Four').waitFor();
+  const added = tab.page.getByText('Added to queue: Four');
+  await node.whileFrozen(async () => {
+    await tab.press('Pause');
+    await fallsSilent(laptop.page);
+    await tab.enqueue('Four', 'Add to queue');
+    await tab.dock.getByText('No connection to your other devices').waitFor();
+    expect(await added.count()).toBe(0);
+  });
+  await added.waitFor();
+  await tab.dock.getByRole('status').waitFor({ state: 'detached' });
+  await tab.press('Play');
+  await sounds(laptop.page, 'One');
+});
+
+it('drops the sleep timer of a remote control that an older node refuses', async () => {
+  const remote = await openRemote();
+  await remote.page.evaluate(() => {
+    const { fetch } = window;
+    window.fetch = async (url, init) =>
+      `${init?.body}`.includes('"sleep"') ? Response.json({}, { status: 400 }) : fetch(url, init);
+  });
+  await remote.setSleep('End of song');
+  await remote.page.getByText('needs a newer Kadenza').waitFor();
+  await remote.button('Sleep timer', remote.dock).waitFor();
+});
+
 it('keeps what the listener chooses while the queue is on its way into the session', async () => {
   await download();
   await node.whileFrozen(async () => {
@@ -497,12 +549,17 @@ it.each([
     await desktop.choose('Stop controlling');
     await expect.poll(() => laptop.page.evaluate(isFollowing)).toBe(false);
   }
+  for (const button of ['Shuffle', 'Repeat: off']) await laptop.press(button);
+  await laptop.enqueue('Three', 'Add to queue');
   await laptop.seek(100);
   await sounds(laptop.page, 'One', 99);
   await laptop.page.close({ runBeforeUnload: true });
   await desktop.page.getByText(offer === 'Continue' ? /One · 1:(39|[45]\d)/ : 'was playing is gone').waitFor();
   await desktop.button(offer).click();
   expect((await sounds(desktop.page, 'One')).positionS).toBeGreaterThan(98);
+  await desktop.button('Repeat: all', desktop.dock).waitFor();
+  await desktop.dock.getByRole('button', { name: 'Shuffle', pressed: true }).click();
+  await expect.poll(() => desktop.queued()).toEqual(['One', 'Three', 'Two', 'Three', 'Four']);
 });
 
 it('takes Shuffle, Up next, repeat and the sleep timer along with the sound', async () => {

@@ -137,6 +137,7 @@ describe.each(Object.keys(settings))('%s', (setting) => {
     const started = await hands.queued();
     expect(started.slice(0, 2)).toEqual(['One', 'Three']);
     await queueIs(...started);
+    await speaker.queue.getByRole('heading', { name: 'Radio' }).waitFor();
     for (let step = 1; step < started.length; step += 1) await hands.press('Next');
     for (const one of both())
       await expect

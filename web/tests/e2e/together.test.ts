@@ -134,6 +134,14 @@ it('lets the host allow only adding, remove a guest, and end the session', async
   await cy.button('Undo').last().click();
   await expect.poll(() => ana.queued()).toEqual(['One', 'Three', 'Two', 'Three', 'Four']);
 
+  await cy.button('More options for Two', cy.page.getByRole('main')).click();
+  await cy.page.getByRole('menuitem', { name: 'Add to queue' }).waitFor();
+  expect(await cy.page.getByRole('menuitem', { name: 'Play next' }).count()).toBe(0);
+  await cy.page.getByRole('menuitem', { name: 'Add to queue' }).click();
+  await expect.poll(() => ana.queued()).toHaveLength(6);
+  await cy.button('Undo').last().click();
+  await expect.poll(() => ana.queued()).toHaveLength(5);
+
   await cy.button('Add').click();
   await expect.poll(() => ana.queued()).toHaveLength(9);
   await bo.tap('Four');

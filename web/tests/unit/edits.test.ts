@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import * as queues from '../../src/player/queue';
 import type { Session } from '../../src/together/api';
-import { split } from '../../src/together/backlog';
+import { radioStart, split } from '../../src/together/backlog';
 import { plan } from '../../src/together/edits';
 import { jumpMs } from '../../src/together/timeline';
 import { song } from './fixtures';
@@ -77,6 +77,22 @@ describe('an edit of a, [b], x from Up next, c and d', () => {
     ['Shuffle after the end', (q) => queues.shuffle(q, random), true, { index: 0, paused: true }],
   ])('at its last song, plays no earlier one after %s', (_, change, ranOut, timeline) => {
     expect(edit({ ...queue, index: 4 }, change, {}, ranOut).expected.timeline).toMatchObject(timeline);
+  });
+});
+
+describe('the radio behind a and b, for a device that knows only the session', () => {
+  const list = queues.playAll(queues.emptyQueue, songs('ab'), 0, random);
+  const withRadio: Change = (q) => queues.append(q, songs('rs'), 'radio');
+
+  it.each<[string, queues.Queue, Change, number, number?]>([
+    ['is absent', list, (q) => queues.append(q, songs('cd')), 4],
+    ['is handed over', withRadio(list), (q) => q, 2],
+    ['is appended', list, withRadio, 2],
+    ['comes with other music', list, (q) => withRadio(queues.playAll(q, songs('efg'), 0, random)), 3, 0],
+  ])('%s', (_, queue, change, start, atS) => {
+    const { expected, commands } = edit(queue, change, { atS });
+    expect(radioStart(expected.entries)).toBe(start);
+    for (const { id, songs } of commands) expect(id! + songs!.length - 1).toBe(expected.entries.at(-1)!.id);
   });
 });
 
