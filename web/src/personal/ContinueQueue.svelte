@@ -4,8 +4,7 @@
   import { clock, joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import { movementFirst } from '../library/works';
-  import { player } from '../player/player.svelte';
-  import { dismissQueueElsewhere, queueElsewhere } from './sync.svelte';
+  import { continueElsewhere, dismissQueueElsewhere, queueElsewhere } from './sync.svelte';
 
   const queue = $derived(queueElsewhere());
 </script>
@@ -17,7 +16,7 @@
       >
       <span class="muted">{joined(t('queue.elsewhere'), queue.client.replace(/ #\w+$/, ''))}</span>
     </p>
-    <button class="button small primary" onclick={() => player.resume(queue)}>{t('queue.continue')}</button>
+    <button class="button small primary" onclick={() => continueElsewhere(queue)}>{t('queue.continue')}</button>
     <button class="icon" aria-label={t('action.dismiss')} onclick={dismissQueueElsewhere}><X size={18} /></button>
   </section>
 {/if}

@@ -42,6 +42,13 @@ export function dismissQueueElsewhere(): void {
   elsewhere = null;
 }
 
+/** Call within the gesture. The other device may have saved again since the offer was made. */
+export async function continueElsewhere(offer: SavedQueue): Promise<void> {
+  player.playback.unlock();
+  await readQueue();
+  if (!player.playing) player.resume(elsewhere ?? offer);
+}
+
 async function readQueue(): Promise<void> {
   const queue = await savedQueue().catch(() => null);
   const offer =
@@ -76,6 +83,7 @@ async function openPlayer(user: string, closed: AbortSignal): Promise<void> {
 export function startSync(user: string): void {
   const counter = new PlayCounter();
   let wasPlaying = false;
+  let playedLast = false;
   let reported = false;
   startDownloadSync();
 
@@ -147,6 +155,14 @@ export function startSync(user: string): void {
     wasPlaying = false;
   });
   const playsElsewhere = $derived(live.parts?.playsElsewhere());
+  // The device that played last also saves what is done while it is paused.
+  $effect(() => {
+    playedLast = playsOwn || (playedLast && !player.shared && !elsewhere && !playsElsewhere);
+    if (playsOwn || !playedLast) return;
+    void player.own;
+    const timer = setTimeout(writeQueue, saveDelayMs);
+    return () => clearTimeout(timer);
+  });
   $effect(() => {
     // A device saves its queue as it stops.
     if (playsElsewhere) return () => setTimeout(() => void (session.current && readQueue()), saveDelayMs);

@@ -8,6 +8,7 @@ import { connection } from '../library/connection.svelte';
 import { player } from '../player/player.svelte';
 import { upNext } from '../player/queue';
 import { session as login } from '../session.svelte';
+import { station } from '../stations/station.svelte';
 import { toast } from '../ui/toasts.svelte';
 import { newId, readSession, sendCommand, type Command, type Device, type Events, type Session } from './api';
 import { recover, split, type Backlog } from './backlog';
@@ -63,6 +64,7 @@ export class Together implements Place {
     this.#stopEffects = $effect.root(() => {
       $effect(() => void (player.used && untrack(() => this.#noteOwnUse())));
       $effect(() => void (player.audible && this.presence.tabs.left && untrack(() => this.#shareWithTabs())));
+      $effect(() => void (station.current && untrack(() => this.#leaveForStation())));
     });
   }
 
@@ -191,8 +193,9 @@ export class Together implements Place {
   }
 
   leaveIfUnused(): void {
-    const { session, outputDevice, queue } = this.followed!;
-    const offline = !connection.reachable || !this.presence.connected;
+    const { session, outputDevice, queue, listens } = this.followed!;
+    // The phone of a guest who only adds songs must stay silent.
+    const offline = listens && (!connection.reachable || !this.presence.connected);
     const abandoned = !session.open && !outputDevice && upNext(queue).length === 0;
     if (offline || this.#isAlone || abandoned) this.#unfollow();
   }
@@ -244,7 +247,11 @@ export class Together implements Place {
     this.#playing = others.filter(({ playing }) => playing).map(({ id }) => id);
     const output = followed?.outputDevice ?? this.devices.find(({ id }) => id === device);
     // The list may be late about this device, which only the leading tab knows better.
-    const isFree = host === user && !player.audible && (!output?.playing || (output.id === device && this.leads));
+    const isFree =
+      host === user &&
+      !player.audible &&
+      !station.current &&
+      (!output?.playing || (output.id === device && this.leads));
     this.#awaited = isFree ? (started?.id ?? this.#awaited) : undefined;
     if (isFree && started && !started.following && !open)
       sendCommand(user, { action: 'attach', device: started.id }).catch(() => {});
@@ -252,6 +259,11 @@ export class Together implements Place {
     if (!others.some((one) => one.id === this.#awaited && isReady(one))) return;
     this.#awaited = undefined;
     if (!this.following) this.#follow(this.session!);
+  }
+
+  /** A station hides the player bar, so nothing would show that this device is a remote control. */
+  #leaveForStation(): void {
+    if (this.followed?.open === false && !this.followed.isOutput) this.leave();
   }
 
   /** The browser's other tabs reach the playing one as remote controls do. */

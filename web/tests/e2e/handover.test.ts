@@ -457,7 +457,7 @@ it('pauses from a second tab while the node is frozen, and confirms nothing else
     expect(await added.count()).toBe(0);
   });
   await added.waitFor();
-  await tab.dock.getByRole('status').waitFor({ state: 'detached' });
+  await tab.dock.getByText(/No connection|another tab/).waitFor({ state: 'detached' });
   await tab.press('Play');
   await sounds(laptop.page, 'One');
 });
@@ -524,6 +524,35 @@ it('does not offer to continue a queue that another device still plays', async (
   expect(await tablet.button('Continue').count()).toBe(0);
   await laptop.press('Pause');
   await tablet.button('Continue').waitFor();
+});
+
+it('continues with what was done on a device while it was paused', async () => {
+  await laptop.press('Pause');
+  const desktop = await open();
+  await desktop.button('Continue').waitFor();
+  await laptop.enqueue('Four', 'Add to queue');
+  await laptop.seek(100);
+  const saved = () => account.api<{ position_ms: number }>('GET', '/me/queue');
+  await expect.poll(async () => (await saved()).position_ms).toBeGreaterThan(98_000);
+  await desktop.button('Continue').click();
+  expect((await sounds(desktop.page, 'One')).positionS).toBeGreaterThan(98);
+  expect(await desktop.queued()).toEqual(['One', 'Four', 'Two', 'Three', 'Four']);
+});
+
+it('is no remote control while it plays a station', async () => {
+  const stream_url = `${node.url}/api/v1/live`;
+  await node.api('/radio-stations', { method: 'POST', body: JSON.stringify({ name: 'Local FM', stream_url }) });
+  const desktop = await openRemote();
+  await desktop.visit('/stations');
+  await desktop.page.getByRole('button', { name: 'Play Local FM' }).click();
+  await desktop.strip.getByText('Playing on').waitFor();
+  await laptop.press('Pause');
+  await desktop.strip.waitFor({ state: 'detached' });
+  await laptop.press('Play');
+  await desktop.strip.getByText('Playing on').waitFor();
+  await desktop.visit(album);
+  await desktop.tap('Four');
+  await Promise.all([sounds(desktop.page, 'Four'), sounds(laptop.page, 'One')]);
 });
 
 it('plays other music without waiting for a frozen node', async () => {

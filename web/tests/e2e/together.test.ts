@@ -142,6 +142,17 @@ it('lets the host allow only adding, remove a guest, and end the session', async
   await cy.button('Undo').last().click();
   await expect.poll(() => ana.queued()).toHaveLength(5);
 
+  // Without a network, the phone stays in the session and stays silent.
+  await cy.page.context().setOffline(true);
+  await cy.strip.getByText('No connection').waitFor();
+  await cy.button('Add').click();
+  await cy.page
+    .getByText(/Can’t reach/)
+    .first()
+    .waitFor();
+  await cy.page.context().setOffline(false);
+  await cy.strip.getByText('No connection').waitFor({ state: 'detached' });
+
   await cy.button('Add').click();
   await expect.poll(() => ana.queued()).toHaveLength(9);
   await bo.tap('Four');
