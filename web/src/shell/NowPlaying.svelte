@@ -69,7 +69,7 @@
         <Waveform values={player.facts?.waveform ?? []} timeS={player.timeS} durationS={player.durationS} bufferedS={player.bufferedS}
           height={compact ? 38 : 52} onseek={(seconds) => player.seek(seconds)} />
         <p class="times figures muted small"><span>{clock(player.timeS)}</span>
-          <span role="status">{player.trouble === 'none' ? live.parts?.statusText() : t(`trouble.${player.trouble}`)}</span>
+          <span role="status">{player.trouble === 'none' ? live.parts?.statusText(false) : t(`trouble.${player.trouble}`)}</span>
           <span>{clock(player.durationS)}</span></p>
       </div>
       <div class="controls"><Controls large /></div>

@@ -30,4 +30,7 @@
     gap: 10px;
     font-size: 14px;
   }
+  div > :global(svg) {
+    flex: none;
+  }
 </style>

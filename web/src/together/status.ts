@@ -19,10 +19,10 @@ export function companyOf({ session: { open, host, participants }, isHost, me }:
   return t(me?.device ? 'together.listening_with' : 'together.adding_to', { host });
 }
 
-/** Shown beside the player's controls in an open session, while they do not make sound here. */
-export function statusText(): string | undefined {
+/** Shown beside the player's controls while they make no sound here. The player bar has a row for the user's devices. */
+export function statusText(inBar = true): string | undefined {
   const together = current();
-  return together?.followed?.open ? statusOf(together)?.text : undefined;
+  return together?.followed && (together.followed.open || !inBar) ? soundOf(together)?.text : undefined;
 }
 
 /** The player bar tells of the user's own devices, and the strip above the page of everything else. */

@@ -86,6 +86,9 @@ async function whileOffline<T>(action: () => Promise<T>): Promise<T> {
 
 it('pauses the session for a phone call on its only output, which a remote control can restart', async () => {
   const remote = await openRemote();
+  await remote.page.keyboard.press('f');
+  await remote.page.getByRole('dialog').getByText('Playing on').waitFor();
+  await remote.page.keyboard.press('Escape');
   await interrupt(laptop.page);
   await expect.poll(session).toMatchObject({ timeline: { paused: true } });
   await remote.press('Play');

@@ -59,8 +59,8 @@ it('lets a friend join from Home, hear the same song, add one, and return to the
 it('pauses only the device that gets a phone call', async () => {
   await bo.join('ana');
   await sounds(bo.page, 'Four');
-  await interrupt(bo.page);
-  await bo.strip.getByText('Paused on this device').waitFor();
+  // A device that has just joined may be holding its decks to correct its drift, and then there is nothing to interrupt.
+  await expect.poll(() => interrupt(bo.page).then(() => bo.strip.innerText())).toContain('Paused on this device');
   await fallsSilent(bo.page);
   await ana.seek(70);
   await sounds(ana.page, 'Four', 71);
