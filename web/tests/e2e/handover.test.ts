@@ -265,7 +265,7 @@ it('signs out a guest whose account is removed', async () => {
   await guest.join(user);
   // Home makes requests of its own.
   await guest.visit(album);
-  await guest.button('Play One by Clock', guest.page.getByRole('main')).waitFor();
+  await guest.button('Add One by Clock', guest.page.getByRole('main')).waitFor();
   await node.api(`/users/guest${users}`, { method: 'DELETE' });
   await guest.button('Sign in').waitFor();
 });
