@@ -17,6 +17,7 @@ import { closeDialog } from '../ui/dialogs.svelte';
 import { afterFirstView } from '../ui/first_view.svelte';
 import { annotations } from './annotations.svelte';
 import { PlayCounter, recordPlay, sendPlays } from './plays';
+import { tagOf } from './queue_tag';
 
 const saveEveryMs = 30_000;
 const saveDelayMs = 1_000;
@@ -41,10 +42,19 @@ export function dismissQueueElsewhere(): void {
   elsewhere = null;
 }
 
+/** Call within the gesture. The other device may have saved again since the offer was made. */
+export async function continueElsewhere(offer: SavedQueue): Promise<void> {
+  player.playback.unlock();
+  await readQueue();
+  if (!player.playing) player.resume(elsewhere ?? offer);
+}
+
 async function readQueue(): Promise<void> {
   const queue = await savedQueue().catch(() => null);
   const offer =
-    queue?.songs[queue.current] && queue.client !== client() && queue.changed !== localStorage.getItem(dismissedKey);
+    queue?.songs[queue.current] &&
+    !queue.client.startsWith(client()) &&
+    queue.changed !== localStorage.getItem(dismissedKey);
   elsewhere = offer && !player.playing ? queue : null;
 }
 
@@ -54,8 +64,9 @@ function writeQueue(closing = false): void {
   const { entries, index } = queue;
   if (index < 0) return;
   const from = Math.max(0, Math.min(index - songsMax / 10, entries.length - songsMax));
-  const songs = entries.slice(from, from + songsMax).map(({ song }) => song.id);
-  const saved = { songs, current: index - from, position_ms: Math.round(timeS * 1000), client: client() };
+  const part = { ...queue, entries: entries.slice(from, from + songsMax), index: index - from };
+  const songs = part.entries.map(({ song }) => song.id);
+  const saved = { songs, current: part.index, position_ms: Math.round(timeS * 1000), client: client() + tagOf(part) };
   const headers = { Authorization: `Bearer ${access.token}`, 'Content-Type': 'application/json' };
   const init = { method: 'PUT', headers, body: JSON.stringify(saved), keepalive: true };
   (closing && !connection.offlineMode ? fetch('api/v1/me/queue', init) : saveQueue(saved)).catch(() => {});
@@ -72,6 +83,7 @@ async function openPlayer(user: string, closed: AbortSignal): Promise<void> {
 export function startSync(user: string): void {
   const counter = new PlayCounter();
   let wasPlaying = false;
+  let playedLast = false;
   let reported = false;
   startDownloadSync();
 
@@ -143,6 +155,14 @@ export function startSync(user: string): void {
     wasPlaying = false;
   });
   const playsElsewhere = $derived(live.parts?.playsElsewhere());
+  // The device that played last also saves what is done while it is paused.
+  $effect(() => {
+    playedLast = playsOwn || (playedLast && !player.shared && !elsewhere && !playsElsewhere);
+    if (playsOwn || !playedLast) return;
+    void player.own;
+    const timer = setTimeout(writeQueue, saveDelayMs);
+    return () => clearTimeout(timer);
+  });
   $effect(() => {
     // A device saves its queue as it stops.
     if (playsElsewhere) return () => setTimeout(() => void (session.current && readQueue()), saveDelayMs);

@@ -8,6 +8,7 @@ import { connection } from '../library/connection.svelte';
 import { player } from '../player/player.svelte';
 import { upNext } from '../player/queue';
 import { session as login } from '../session.svelte';
+import { station } from '../stations/station.svelte';
 import { toast } from '../ui/toasts.svelte';
 import { newId, readSession, sendCommand, type Command, type Device, type Events, type Session } from './api';
 import { recover, split, type Backlog } from './backlog';
@@ -50,6 +51,8 @@ export class Together implements Place {
   /** The other devices that played at the last look, and the one to follow once it plays the session. */
   #playing: string[] = [];
   #awaited: string | undefined;
+  /** The output that this device last controlled, until its listener does something else. */
+  #controlled: string | undefined;
 
   constructor(account: string) {
     this.#followingKey = `kadenza.following.${account}`;
@@ -61,6 +64,7 @@ export class Together implements Place {
     this.#stopEffects = $effect.root(() => {
       $effect(() => void (player.used && untrack(() => this.#noteOwnUse())));
       $effect(() => void (player.audible && this.presence.tabs.left && untrack(() => this.#shareWithTabs())));
+      $effect(() => void (station.current && untrack(() => this.#leaveForStation())));
     });
   }
 
@@ -123,7 +127,7 @@ export class Together implements Place {
         if (!(error instanceof ApiError && error.problem.message_id === 'listening_device_silent')) throw error;
         const saved = await savedQueue();
         if (saved.songs[saved.current]?.id !== from!.song_id) throw error;
-        return player.playSongs(saved.songs, saved.current, saved.position_ms / 1000);
+        return player.resume(saved);
       }
       await this.followed?.rewindIfUnheard();
       await this.#enter((from ?? this).following ?? this.user, { action: 'output', device: this.device });
@@ -189,8 +193,9 @@ export class Together implements Place {
   }
 
   leaveIfUnused(): void {
-    const { session, outputDevice, queue } = this.followed!;
-    const offline = !connection.reachable || !this.presence.connected;
+    const { session, outputDevice, queue, listens } = this.followed!;
+    // The phone of a guest who only adds songs must stay silent.
+    const offline = listens && (!connection.reachable || !this.presence.connected);
     const abandoned = !session.open && !outputDevice && upNext(queue).length === 0;
     if (offline || this.#isAlone || abandoned) this.#unfollow();
   }
@@ -207,6 +212,7 @@ export class Together implements Place {
     }
     if (!session) return;
     this.#take(session, events.attach);
+    this.#regain(session);
     this.#attend(session);
     this.#shareWithTabs();
   }
@@ -223,6 +229,13 @@ export class Together implements Place {
     this.#update(this.followed!, session);
   }
 
+  /** An output that went on by itself empties the session. The list of devices may say so sooner or later. */
+  #regain({ open, participants }: Session): void {
+    if (this.#moves > 0 || !this.leads || document.hidden || open || participants[0].device) return;
+    const output = this.others.find(({ id, following, song_id }) => id === this.#controlled && !following && song_id);
+    if (output) this.control(output).catch(() => {});
+  }
+
   /**
    * A silent device in view becomes the remote control of one that starts to play. It does so only once for each start,
    * so two devices can still play apart.
@@ -234,7 +247,11 @@ export class Together implements Place {
     this.#playing = others.filter(({ playing }) => playing).map(({ id }) => id);
     const output = followed?.outputDevice ?? this.devices.find(({ id }) => id === device);
     // The list may be late about this device, which only the leading tab knows better.
-    const isFree = host === user && !player.audible && (!output?.playing || (output.id === device && this.leads));
+    const isFree =
+      host === user &&
+      !player.audible &&
+      !station.current &&
+      (!output?.playing || (output.id === device && this.leads));
     this.#awaited = isFree ? (started?.id ?? this.#awaited) : undefined;
     if (isFree && started && !started.following && !open)
       sendCommand(user, { action: 'attach', device: started.id }).catch(() => {});
@@ -242,6 +259,11 @@ export class Together implements Place {
     if (!others.some((one) => one.id === this.#awaited && isReady(one))) return;
     this.#awaited = undefined;
     if (!this.following) this.#follow(this.session!);
+  }
+
+  /** A station hides the player bar, so nothing would show that this device is a remote control. */
+  #leaveForStation(): void {
+    if (this.followed?.open === false && !this.followed.isOutput) this.leave();
   }
 
   /** The browser's other tabs reach the playing one as remote controls do. */
@@ -283,23 +305,21 @@ export class Together implements Place {
     this.#wokeAt = null;
     if (this.followed) return;
     this.#uses += 1;
-    this.#awaited = undefined;
+    this.#awaited = this.#controlled = undefined;
     const rejoins = this.#moves === 0 && !!this.following;
     this.#memory.noteOwnUse(rejoins || !this.presence.connected);
     if (rejoins) this.#unfollow();
   }
 
   #update(followed: SessionControls, session: Session): void {
-    const output = followed.me?.device;
+    const output = (this.#controlled = followed.isHost ? (followed.me?.device ?? this.#controlled) : undefined);
     followed.replica.receive(session);
     this.#remember();
     if (this.#moves > 0 || !this.leads) return;
     const { open, entries } = followed.session;
     if (!followed.me || (!open && !followed.me.device && entries.length === 0)) {
       this.#unfollow();
-      // The output went on by itself while this remote control slept.
-      const released = this.others.find(({ id, following, song_id }) => id === output && !following && song_id);
-      if (released && followed.isHost) this.control(released).catch(() => {});
+      this.#controlled = output;
     } else if (!this.#isAlone) {
       this.#hadCompany = true;
       this.#aloneTimer = void clearTimeout(this.#aloneTimer);
@@ -443,6 +463,7 @@ export class Together implements Place {
   #detach(): void {
     this.#aloneTimer = void clearTimeout(this.#aloneTimer);
     this.#hadCompany = false;
+    this.#controlled = undefined;
     this.followed?.close();
     player.unfollow();
     this.followed = null;

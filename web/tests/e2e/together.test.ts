@@ -59,8 +59,8 @@ it('lets a friend join from Home, hear the same song, add one, and return to the
 it('pauses only the device that gets a phone call', async () => {
   await bo.join('ana');
   await sounds(bo.page, 'Four');
-  await interrupt(bo.page);
-  await bo.strip.getByText('Paused on this device').waitFor();
+  // A device that has just joined may be holding its decks to correct its drift, and then there is nothing to interrupt.
+  await expect.poll(() => interrupt(bo.page).then(() => bo.strip.innerText())).toContain('Paused on this device');
   await fallsSilent(bo.page);
   await ana.seek(70);
   await sounds(ana.page, 'Four', 71);
@@ -133,6 +133,25 @@ it('lets the host allow only adding, remove a guest, and end the session', async
   await inspect(cy.page, 'added');
   await cy.button('Undo').last().click();
   await expect.poll(() => ana.queued()).toEqual(['One', 'Three', 'Two', 'Three', 'Four']);
+
+  await cy.button('More options for Two', cy.page.getByRole('main')).click();
+  await cy.page.getByRole('menuitem', { name: 'Add to queue' }).waitFor();
+  expect(await cy.page.getByRole('menuitem', { name: 'Play next' }).count()).toBe(0);
+  await cy.page.getByRole('menuitem', { name: 'Add to queue' }).click();
+  await expect.poll(() => ana.queued()).toHaveLength(6);
+  await cy.button('Undo').last().click();
+  await expect.poll(() => ana.queued()).toHaveLength(5);
+
+  // Without a network, the phone stays in the session and stays silent.
+  await cy.page.context().setOffline(true);
+  await cy.strip.getByText('No connection').waitFor();
+  await cy.button('Add').click();
+  await cy.page
+    .getByText(/Can’t reach/)
+    .first()
+    .waitFor();
+  await cy.page.context().setOffline(false);
+  await cy.strip.getByText('No connection').waitFor({ state: 'detached' });
 
   await cy.button('Add').click();
   await expect.poll(() => ana.queued()).toHaveLength(9);
