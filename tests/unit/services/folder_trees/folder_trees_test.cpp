@@ -74,7 +74,7 @@ TEST_F(Trees, SortNumbersAsNumbersAndIgnoreCaseAccentsAndExtensions) {
   const Names sorted{
       "/top.mp3",     "/a/CD2/2 x.mp3", "/a/CD2/10 x.mp3", "/a/CD10/Intro.mp3", "/a/CD10/Intro (live).flac",
       "/Ánimo/1.mp3", "/B/1.mp3"};
-  for (auto path = sorted.rbegin(); path != sorted.rend(); ++path) file(path->substr(1));
+  for (const auto& path : sorted) file(path.substr(1));
   const auto tree = build();
   EXPECT_EQ(paths(tree), sorted);
   EXPECT_EQ(tree.entries_below(named(tree, "a")).size(), 4U);
