@@ -141,6 +141,6 @@ def restored(hosts, archive_path, section):
     with tarfile.open(archive_path) as archive:
         archive.extractall(hosts.folder)
     for node, other in zip(nodes, reversed(nodes)):
-        node.host.set_clock(section["time"] + 3600 - time.time())
+        node.host.set_clock(section["time"] + 600 - time.time())  # a silent session closes after 30 minutes
         node.options += ["--bootstrap", f"{other.host.addresses[0]}:{RPC_PORT}"]
     return nodes
