@@ -14,6 +14,7 @@ def shrink(library: Path, small_library: Path) -> Path:
     cluster_search.MILLION = cluster_search.SONGS = million.SONGS = personal.SONGS = personal.SCROBBLED_SONGS = 2000
     personal.PLAYS, personal.STARS, personal.SCROBBLES = 300, 50, 5
     folders.LARGE_SONGS, folders.MANY_FILES, reupload.SONGS = 2, 300, 250
+    folders.TREE_SONGS, folders.WIDE_SONGS = 60, 20
     idle.SIZES, idle.SETTLING_SECONDS, idle.MEASURED_SECONDS = (2, 3, 4), 2, 5
     overload.COVERS, overload.CLIENTS, overload.STALL_SECONDS = 2, 4, 1
     subsonic_api.STARS = 50
