@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Each problem is told once through the real apprise, shown as a banner, and told again when it is over."""
 import contextlib
+import json
 import os
 import re
 import shlex
@@ -262,6 +263,9 @@ def test_an_offline_node_is_told_after_three_days_and_then_weekly(world, pair, i
     pass_hours(world, 3)
     _, text = assert_told(ana, inbox, "backup_stuck", "node_offline")
     assert "Songs that now have one copy: 5" in text
+    # A node that stops before apprise has exited sends the message again.
+    wait_until(lambda: "node_offline" in str(json.loads((ana.data / "problems.json").read_text())["sent"]),
+               "the node has recorded the delivery")
     pass_hours(world, 7 * 24)
     assert "(reminder)" in inbox.next()[0], "a restart repeats nothing"
     assert ana.json("/safety")["nodes"][1]["offline_since"] == his_node["offline_since"]
