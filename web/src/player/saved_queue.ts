@@ -48,10 +48,11 @@ export class SavedQueue {
       const saved = JSON.parse((await setting(`queue/${this.user}`)) ?? 'null') as Saved & { revision?: number };
       if (!Array.isArray(saved.queue.entries)) return null;
       const position = this.#position();
-      const { index, timeS } =
-        position && position.revision === saved.revision ? position : { index: saved.queue.index, timeS: saved.timeS };
+      const matches = position && position.revision === saved.revision;
+      const { index, timeS } = matches ? position : { index: saved.queue.index, timeS: saved.timeS };
       this.#revision = saved.revision ?? 0;
-      this.#known = localStorage.getItem(this.#positionKey);
+      // Another tab's position can arrive before its songs, which must then be read again.
+      this.#known = matches ? JSON.stringify(position) : null;
       return (this.#last = { queue: { ...emptyQueue, ...saved.queue, index }, timeS });
     } catch {
       return null;

@@ -74,6 +74,21 @@ describe('the queue of an earlier release', () => {
   });
 });
 
+it('stays outdated if it read the songs before another tab had stored them', async () => {
+  const { SavedQueue } = await import('../../src/player/saved_queue');
+  const { emptyQueue } = await import('../../src/player/queue');
+  const of = (id: string) => ({ queue: { ...emptyQueue, entries: [{ key: 1, song: song(id) }], index: 0 }, timeS: 0 });
+  const [playing, idle] = [new SavedQueue('ana'), new SavedQueue('ana')];
+  playing.save(of('old'));
+  const before = settings.get('queue/ana');
+  playing.save(of('new'));
+  const after = settings.get('queue/ana');
+  settings.set('queue/ana', before);
+  expect([await idle.load(), idle.isOutdated]).toEqual([of('old'), true]);
+  settings.set('queue/ana', after);
+  expect([await idle.load(), idle.isOutdated]).toEqual([of('new'), false]);
+});
+
 describe('favorites and ratings', () => {
   const starred = { starred: '2026-01-01T00:00:00Z', rating: 0, plays: 0, last_played: null };
   let writes: string[];
