@@ -58,7 +58,7 @@ export function albumsOf(all: readonly Song[]): (Album & { songs: Song[] })[] {
 const albumCount = (songs: Song[]) => new Set(songs.flatMap((song) => song.album_id ?? [])).size;
 
 export const creditsOf = (song: Pick<Song, 'artists' | 'artist' | 'artist_id'>) =>
-  song.artists?.length ? song.artists : [{ id: song.artist_id, name: song.artist }];
+  song.artists?.length ? song.artists : song.artist_id ? [{ id: song.artist_id, name: song.artist }] : [];
 
 function artistsOf(all: readonly Song[]): Artist[] {
   return grouped(all, (song) => creditsOf(song).map(({ id }) => id))

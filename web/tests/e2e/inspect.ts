@@ -24,7 +24,8 @@ export const laptop: BrowserContextOptions = {
 /** Checks that a view is accessible and fits the window. Saves a screenshot if KADENZA_PICTURES names a folder. */
 export async function inspect(page: Page, name: string): Promise<void> {
   const { width } = page.viewportSize()!;
-  expect.soft(await violations(page), name).toEqual([]);
+  const found = await violations(page);
+  expect.soft(found, `${name} ${found}`).toEqual([]);
   const widest = await page.evaluate(() =>
     Math.max(...[...document.querySelectorAll('html, dialog')].map((element) => element.scrollWidth)),
   );

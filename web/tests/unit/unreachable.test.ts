@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { expect, it } from 'vitest';
 
-import { offlineRanking } from '../../src/library/offline';
+import { creditsOf, offlineRanking } from '../../src/library/offline';
 import { otherNodes } from '../../src/library/other_nodes';
 import { withFlacLength } from '../../src/library/playable';
 import { song } from './fixtures';
@@ -34,6 +34,11 @@ it('ranks the downloads by the annotations', () => {
   expect(offlineRanking(downloads, 'songs', 'starred', of).items).toMatchObject([{ id: 'c' }, { id: 'a' }]);
   expect(offlineRanking(downloads, 'albums', 'rated', of).items).toMatchObject([{ id: 'album' }]);
   expect(offlineRanking(downloads, 'songs', 'recent', of).items).toEqual([]);
+});
+
+it('credits nobody for the placeholder of a song that has not loaded', () => {
+  expect(creditsOf(song('a'))).toEqual([{ id: 'artist', name: 'Artist' }]);
+  expect(creditsOf(song('a', { artist: '', artist_id: '' }))).toEqual([]);
 });
 
 it('fills in the length of a FLAC download only where it is unknown', async () => {
