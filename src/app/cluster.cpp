@@ -282,7 +282,7 @@ Result<void> Cluster::build() {
   };
   const enrolment::FindContact find_any = [this](core::NodeId id,
                                                  core::Deadline deadline) -> Task<Result<kademlia::Contact>> {
-    if (id == self_) co_return kademlia::Contact{self_, options_.kademlia->local()};
+    if (id == self_) co_return kademlia::Contact{self_, options_.kademlia->local().from_this_machine()};
     co_return co_await find_contact(id, deadline);
   };
   enrolment::add_rpc_command(*options_.control, *membership_, find_any, call, *options_.clock);

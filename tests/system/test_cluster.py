@@ -451,6 +451,13 @@ def test_settings_that_contradict_each_other_or_the_cluster_are_refused(cluster,
     node.start()
 
 
+@pytest.mark.parametrize("wildcard", ["0.0.0.0", "[::]"])
+def test_a_node_that_listens_on_every_address_calls_itself(new_node, wildcard):
+    node = new_node("--rpc", f"{wildcard}:{free_port()}", "--name", "alone")
+    result = at_node(node, "rpc", "alone", "Node.Describe")
+    assert result.returncode == 0, result.stderr
+
+
 def test_a_rpc_port_in_use_is_said(cluster, new_node):
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))

@@ -43,6 +43,14 @@ bool Endpoint::is_loopback() const noexcept {
   return is_v4() ? address[12] == 127 : address == kLoopback;
 }
 
+Endpoint Endpoint::from_this_machine() const noexcept {
+  if (usable()) return *this;
+  if (is_v4()) return v4(0x7f000001, port);
+  Endpoint loopback{.address = {}, .port = port};
+  loopback.address.back() = 1;
+  return loopback;
+}
+
 bool Endpoint::usable() const noexcept {
   if (port == 0) return false;
   if (is_v4()) {

@@ -35,6 +35,9 @@ struct Endpoint {
   /// Something that a datagram could be sent to: a port, and an address that is neither empty nor multicast.
   bool usable() const noexcept;
 
+  /// Where this machine reaches a socket that is bound here: a wildcard address becomes loopback.
+  Endpoint from_this_machine() const noexcept;
+
   friend auto operator<=>(const Endpoint&, const Endpoint&) = default;
 };
 
