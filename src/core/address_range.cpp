@@ -5,15 +5,11 @@
 #include <cstddef>
 #include <string>
 
+#include "core/source.hpp"
 #include "core/text.hpp"
 
 namespace kadenza::core {
 namespace {
-
-boost::asio::ip::address without_mapping(const boost::asio::ip::address& address) {
-  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address;
-  return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, address.to_v6());
-}
 
 template <class Address>
 bool share_prefix(const Address& one, const Address& other, unsigned bits) {
@@ -30,8 +26,7 @@ bool share_prefix(const Address& one, const Address& other, unsigned bits) {
 std::optional<AddressRange> parse_address_range(std::string_view text) {
   const std::size_t slash = text.find('/');
   boost::system::error_code error;
-  const auto network =
-      without_mapping(boost::asio::ip::make_address(std::string(text.substr(0, slash)), error));
+  const auto network = unmapped(boost::asio::ip::make_address(std::string(text.substr(0, slash)), error));
   if (error) return std::nullopt;
   const unsigned length = network.is_v4() ? 32 : 128;
   const unsigned bits =
@@ -41,7 +36,7 @@ std::optional<AddressRange> parse_address_range(std::string_view text) {
 }
 
 bool is_within(const boost::asio::ip::address& address, std::span<const AddressRange> ranges) {
-  return std::ranges::any_of(ranges, [plain = without_mapping(address)](const AddressRange& range) {
+  return std::ranges::any_of(ranges, [plain = unmapped(address)](const AddressRange& range) {
     if (plain.is_v4() != range.network.is_v4()) return false;
     return plain.is_v4() ? share_prefix(plain.to_v4(), range.network.to_v4(), range.prefix_bits)
                          : share_prefix(plain.to_v6(), range.network.to_v6(), range.prefix_bits);

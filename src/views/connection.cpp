@@ -118,10 +118,7 @@ core::Task<bool> Connection::open_tls() {
 }
 
 bool Connection::from_loopback() const {
-  const auto& address = peer_.address();
-  return address.is_loopback() ||
-         (address.is_v6() && address.to_v6().is_v4_mapped() &&
-          asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6()).is_loopback());
+  return core::unmapped(peer_.address()).is_loopback();
 }
 
 core::Task<bool> Connection::answer_one() {

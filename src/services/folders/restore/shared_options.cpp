@@ -3,10 +3,8 @@
 
 #include <chrono>
 #include <cstddef>
-#include <system_error>
 #include <utility>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/json_getters.hpp"
@@ -40,11 +38,6 @@ std::string encode_options(const FolderSettings& settings) {
   return whole.size() <= kOptionsBytesMax ? whole : without_lists;
 }
 
-Task<Result<std::string>> encoded_options(const Context& context, std::string name, core::Deadline deadline) {
-  KADENZA_CO_TRY(const auto index, co_await context.documents.read(std::move(name), deadline));
-  co_return file_lists::encoded_options_in(index.document);
-}
-
 }  // namespace
 
 std::string erased_path_hash(std::string_view path) {
@@ -53,14 +46,13 @@ std::string erased_path_hash(std::string_view path) {
 
 Task<Result<void>> share_options(const Context& context, FolderSettings settings) {
   const auto name = file_lists::index_name(settings.id);
-  const auto current = co_await encoded_options(context, name, context.clock.now() + kShareTimeout);
-  if (settings.browsable && !current) co_return std::unexpected(current.error());
-  if (settings.browsable && !current->empty()) {
-    std::error_code malformed;
-    settings.browsable = core::json_flag(boost::json::parse(*current, malformed), "browsable");
-  }
+  const auto index = co_await context.documents.read(name, context.clock.now() + kShareTimeout);
+  if (settings.browsable && !index) co_return std::unexpected(index.error());
+  const auto current = index ? file_lists::encoded_options_in(index->document) : std::string();
+  if (settings.browsable && !current.empty())
+    settings.browsable = core::json_flag(file_lists::options_in(index->document), "browsable");
   const auto encoded = encode_options(settings);
-  if (current && *current == encoded) co_return Result<void>();
+  if (current == encoded) co_return Result<void>();
   file_lists::Fields fields;
   fields.emplace(file_lists::kOptionsField, encoded);
   co_return co_await file_lists::write_fields(context.documents, name, std::move(fields), context.deadline());
@@ -79,9 +71,8 @@ Task<Result<void>> set_browsable(const Context& context, std::string folder_id, 
 
 Task<Result<SharedOptions>> shared_options(const Context& context, std::string folder_id) {
   const auto name = file_lists::index_name(folder_id);
-  KADENZA_CO_TRY(const auto encoded, co_await encoded_options(context, name, context.deadline()));
-  std::error_code malformed;
-  const auto options = boost::json::parse(encoded, malformed);
+  KADENZA_CO_TRY(const auto index, co_await context.documents.read(name, context.deadline()));
+  const auto options = file_lists::options_in(index.document);
   SharedOptions shared;
   shared.found = options.is_object();
   shared.has_exclusions = core::json_member(options, "exclude").is_array();
