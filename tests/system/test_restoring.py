@@ -2,6 +2,8 @@
 """A restore moves each file once, survives interruptions, and says so when it is incomplete."""
 import contextlib
 import os
+import re
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -171,6 +173,21 @@ def test_a_repaired_machine_does_not_take_its_folder_back(new_node, tmp_path):
     old.start()
     wait_for_none(lambda: "taken this folder over" not in (text := said(old, "folder", "scan")) and text, "it yields")
     folder(old, "prune", "--all", expect=1)
+
+
+def test_a_configured_folder_that_was_taken_over_is_taken_back_as_advised(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "My music"
+    write_album(music, "One", 0)
+    ana, bob = cluster.add("--folder", music), cluster.add()
+    wait_backed_up(ana)
+    [listed] = folder(ana, "list")["folders"]
+    folder(bob, "add", shutil.copytree(music, tmp_path / "Copy"), "--id", listed["id"])
+    wait_until(lambda: "taken this folder over" in said(ana, "folder", "scan"), "it yields")
+    advice = said(ana, "folder", "scan")
+    assert "serve.folder" in advice and "folder remove" not in advice
+    folder(ana, *shlex.split(re.search("“kadenza folder (add .*?)”", advice)[1]))
+    wait_until(lambda: "taken this folder over" in said(bob, "folder", "scan"), "the other node yields")
+    folder(ana, "scan")
 
 
 def test_a_successor_recognises_its_music_without_the_dates(world, tmp_path):

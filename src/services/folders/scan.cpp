@@ -10,6 +10,7 @@
 
 #include "core/blocking.hpp"
 #include "core/container.hpp"
+#include "core/shell_word.hpp"
 #include "core/song_editor.hpp"
 #include "rules/ingest/text.hpp"
 #include "services/folders/album_import.hpp"
@@ -33,6 +34,22 @@ using core::Task;
 
 constexpr core::Duration kLocalSettle = std::chrono::seconds(1), kRemoteSettle = std::chrono::seconds(5);
 constexpr auto kListingTimeout = std::chrono::seconds(2);
+
+core::Error takeover_error(const FolderSettings& own, const std::string& node) {
+  if (!own.configured) {
+    return {
+        core::Errc::kConflict,
+        core::message("folder_read_elsewhere",
+                      "The node {} has taken this folder over. Run “kadenza folder remove {}” here, or add "
+                      "it again with --id to take it back.",
+                      node, own.id)};
+  }
+  return {core::Errc::kConflict,
+          core::message("folder_read_elsewhere_configured",
+                        "The node {} has taken this folder over. Remove it from the setting serve.folder and "
+                        "restart this node, or take it back with “kadenza folder add {} --id {}”.",
+                        node, core::shell_word(own.path), own.id)};
+}
 
 class Scan : public std::enable_shared_from_this<Scan> {
  public:
@@ -135,11 +152,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
       folder_.taken_over.reset();
       if (entry != all->end() && entry->epoch > own.epoch) {
         folder_.listed = false;
-        folder_.taken_over = {core::Errc::kConflict,
-                              core::message("folder_read_elsewhere",
-                                            "The node {} has taken this folder over. Run “kadenza folder "
-                                            "remove {}” here, or add it again with --id to take it back.",
-                                            entry->node, own.id)};
+        folder_.taken_over = takeover_error(folder_.settings, entry->node);
       }
     }
     if (folder_.taken_over) co_return std::unexpected(*folder_.taken_over);
