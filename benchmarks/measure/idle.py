@@ -16,7 +16,7 @@ from measure.table import Row
 
 SIZES = (5, 20, 60)
 SETTLING_SECONDS = 180  # joins are followed by two minutes of lookups and repair rounds
-MEASURED_SECONDS = 240  # one period of the routine lookups in the largest cluster
+MEASURED_SECONDS = 720  # three periods of the routine lookups in the largest cluster, and one read of the erased files
 BYTES_TARGET = 1000
 CONNECTIONS_TARGET = 24
 CPU_TARGET = 0.3

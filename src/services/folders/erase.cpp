@@ -33,7 +33,8 @@ using core::Task;
 using rules::ingest::KnownFile;
 
 constexpr std::size_t kErasedRememberedMax = 4000;
-constexpr auto kEvictionPeriod = std::chrono::minutes(5);
+constexpr core::Duration kEvictionPeriod = std::chrono::minutes(5),
+                         kIdleEvictionPeriod = std::chrono::hours(1);
 
 Task<void> evict_file(const Context& context, core::Digest file) {
   const auto rows = co_await context.referenced_songs.rows_with(file);
@@ -291,13 +292,24 @@ Task<Result<Erased>> erase_files(FolderState& folder, PruneRequest request) {
   co_return co_await erasure.run();
 }
 
+/// Reading the document costs a connection to every member while it does not exist. An erasure changes the
+/// catalogue just before it is announced, so the two periods after a change read it, and otherwise few do.
 Task<void> evict_erased_files(const Context& context) {
   const std::string name(kErasedDocument);
   std::map<std::string, crdt::Stamp> evicted;
+  auto totals = co_await context.library.totals(context.deadline());
+  std::uint64_t version = totals ? totals->version : 0;
+  int reads_due = 1;
+  core::Instant last_read{};
   while (true) {
     co_await context.timers.sleep_until(context.clock.now() + kEvictionPeriod);
+    totals = co_await context.library.totals(context.deadline());
+    if (!totals || std::exchange(version, totals->version) != totals->version) reads_due = 2;
+    if (reads_due == 0 && context.clock.now() - last_read < kIdleEvictionPeriod) continue;
     const auto read = co_await context.documents.read(name, context.deadline());
     if (!read) continue;
+    last_read = context.clock.now();
+    if (reads_due > 0 && read->complete) --reads_due;
     for (const auto& field : read->document.fields.entries()) {
       const auto file = field.second.value ? core::Digest::parse(field.first) : std::nullopt;
       if (file && std::exchange(evicted[field.first], field.second.stamp) != field.second.stamp)

@@ -2,13 +2,18 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/await_tuple.hpp"
 #include "folder_fixture.hpp"
+#include "services/file_lists/shards.hpp"
 #include "services/file_lists/versions.hpp"
+#include "services/folders/erase.hpp"
+#include "services/folders/skipped_files.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -149,6 +154,77 @@ TEST_F(FolderContents, EntriesThatArriveFromOtherNodesAreMerged) {
   scan();
   EXPECT_TRUE(entry("Later/rip.log").deleted);
   EXPECT_THAT(listed(), ElementsAre("One/01.mp3", "One/02.mp3"));
+}
+
+/// Each sleep lasts until the test ends it.
+struct SteppedTime final : core::Clock, core::Timers {
+  SteppedTime(const boost::asio::any_io_executor& executor, core::Instant start)
+      : timer(executor, boost::asio::steady_timer::time_point::max()), time(start) {}
+
+  core::Instant now() const noexcept override { return time; }
+  core::WallTime wall_now() const noexcept override { return {}; }
+  core::Task<void> sleep_until(core::Instant when) override {
+    sleeping = true;
+    co_await timer.async_wait(core::kAwaitTuple);
+    time = when;
+  }
+
+  boost::asio::steady_timer timer;
+  core::Instant time;
+  bool sleeping = false;
+};
+
+TEST_F(FolderContents, OtherNodesErasuresAreReadAfterACatalogueChangeAndOtherwiseHourly) {
+  const auto one = write_album("One", "One");
+  add();
+  SteppedTime time(io_.get_executor(), time_.now());
+  std::set<core::Digest> evicted;
+  const Context& given = service_->context();
+  const Context context{.library = given.library,
+                        .referenced_songs = given.referenced_songs,
+                        .media = given.media,
+                        .documents = given.documents,
+                        .listeners = given.listeners,
+                        .accounts = given.accounts,
+                        .clock = time,
+                        .timers = time,
+                        .strand = given.strand,
+                        .blocking = given.blocking,
+                        .disk = given.disk,
+                        .directory = {},
+                        .private_directories = {},
+                        .node = {},
+                        .scan_every = std::nullopt,
+                        .evict = [&](const core::Song& row) { evicted.insert(row.audio); },
+                        .first_admin = {}};
+  const auto pass_periods = [&](int count) {
+    for (int period = 0; period < count; ++period) {
+      time.sleeping = false;
+      time.timer.cancel();
+      run_until([&] { return time.sleeping; });
+    }
+  };
+  const auto announce = [&](const Tune& tune) {
+    must(file_lists::write_fields(*store_, kErasedDocument, {{hash(tune).text(), ""}}, kNoDeadline));
+  };
+  core::Background background(context.strand, core::Background::OnException::kLog);
+  background.spawn([&] { return evict_erased_files(context); });
+  run_until([&] { return time.sleeping; });
+
+  pass_periods(1);
+  announce(one[0]);
+  pass_periods(11);
+  EXPECT_THAT(evicted, IsEmpty());
+  pass_periods(1);
+  EXPECT_THAT(evicted, ElementsAre(hash(one[0])));
+
+  write_album("Two", "Two");
+  scan();
+  pass_periods(1);
+  announce(one[1]);
+  pass_periods(1);
+  EXPECT_THAT(evicted, ::testing::Contains(hash(one[1])));
+  await(background.stop());
 }
 
 TEST_F(FolderContents, AnErasedFileLeavesWithItsVersionsAndStaysOut) {
