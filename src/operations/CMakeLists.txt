@@ -9,6 +9,7 @@ kadenza_library(kadenza_operations
     domain/certifier.cpp domain/code_relay.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp
     domain/publisher.cpp domain/store.cpp domain/web_client.cpp
     folders/backup_monitor.cpp folders/folder_changes.cpp folders/folder_findings.cpp folders/folder_summaries.cpp
+    folders/summary_parser.cpp
     folders/library_folders.cpp folders/restore_commands.cpp folders/restore_tests.cpp folders/uplink_verdict.cpp
     health/cluster_status.cpp health/health_monitor.cpp health/member_probe.cpp
     https/https.cpp https/public_urls.cpp

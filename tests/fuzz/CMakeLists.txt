@@ -12,6 +12,7 @@ function(kadenza_fuzzer name)
   add_dependencies(kadenza_fuzzers ${name})
 endfunction()
 
+add_subdirectory(catalogue)
 add_subdirectory(documents)
 add_subdirectory(domain)
 add_subdirectory(folders)

@@ -144,6 +144,25 @@ def deltas():
     yield b"rs\x01\x47" + struct.pack(">II", 4096, 6) + bytes(range(30))
 
 
+def uplink_policies():
+    yield b'{"rate":500000,"hours":"23:00-7:00","hours_rate":null,"paused_since_ms":1800000000000}'
+    yield b'{"rate":0,"hours":"01:30-24:00","hours_rate":10000}'
+
+
+def summaries():
+    yield (b'{"updated":"2027-01-01T00:00:00Z","verdict":"stuck","causes":["nodes_offline"],"notices":[],"files":3,'
+           b'"bytes":9,"seconds_left":1.5,"restore_test":{"passed":"2027-01-01T00:00:00Z"},"backed_up_on":["attic"]}')
+
+
+def analyses():
+    yield b"\1\1" + bytes(24) + b"\3abc\0"
+    yield b"\1\0\0\1\3cut"
+
+
+def address_ranges():
+    yield from (b"172.16.0.0/12", b"fd00::/8", b"::ffff:10.0.0.1", b"fe80::1%1/64")
+
+
 def domain_texts():
     yield b'{"name":"a.duckdns.org","provider":"duckdns","token":"t","provider_url":"https://a","propagation_seconds":1}'
     yield b'[{"subname":"","records":["11.0.0.1"]}]'
@@ -155,6 +174,8 @@ def domain_texts():
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
          "smart_nsp_fuzz": smart_playlists, "transfer_delta_fuzz": deltas, "folder_tree_fuzz": file_lists,
+         "transfer_uplink_fuzz": uplink_policies, "folder_summary_fuzz": summaries, "catalogue_codec_fuzz": analyses,
+         "views_address_range_fuzz": address_ranges,
          "domain_parsers_fuzz": domain_texts, "import_readers_fuzz": imports,
          "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 

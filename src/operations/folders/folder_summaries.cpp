@@ -5,13 +5,12 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <system_error>
 #include <utility>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/json_getters.hpp"
+#include "operations/folders/summary_parser.hpp"
 #include "services/file_lists/shards.hpp"
 #include "views/http_date.hpp"
 
@@ -19,34 +18,13 @@ namespace kadenza::operations {
 namespace {
 
 constexpr const char* kSummariesDocument = "folder-summaries";
-constexpr std::size_t kSummaryBytesMax = 4096, kSummaryNodesMax = 20;
+constexpr std::size_t kSummaryNodesMax = 20;
 constexpr auto kSummariesTimeout = std::chrono::seconds(10);
 
 boost::json::array kinds_json(const std::vector<services::folders::Verdict::Cause>& causes) {
   boost::json::array kinds;
   for (const auto& cause : causes) kinds.emplace_back(cause.kind);
   return kinds;
-}
-
-boost::json::object checked_summary(const boost::json::value& given) {
-  boost::json::object summary;
-  const auto copy = [](const boost::json::value& from, boost::json::object& to, const char* name) {
-    if (core::json_member(from, name).is_string()) to[name] = core::json_text(from, name);
-  };
-  for (const char* name : {"updated", "verdict"}) copy(given, summary, name);
-  for (const char* name : {"passed", "failed"}) {
-    auto& test = summary["restore_test"];
-    copy(core::json_member(given, "restore_test"),
-         test.is_object() ? test.get_object() : test.emplace_object(), name);
-  }
-  for (const char* name : {"files", "bytes", "bytes_left", "seconds_left", "damaged", "changed", "deleted"}) {
-    if (core::json_member(given, name).is_number()) summary[name] = core::json_number(given, name);
-  }
-  for (const char* name : {"causes", "notices", "backed_up_on"}) {
-    const auto texts = core::json_texts(given, name);
-    summary[name] = boost::json::array(texts.begin(), texts.end());
-  }
-  return summary;
 }
 
 }  // namespace
@@ -104,11 +82,8 @@ core::Task<core::Result<std::map<std::string, boost::json::object>>> read_summar
                  co_await context.documents.read(std::move(name), context.clock.now() + kSummariesTimeout));
   std::map<std::string, boost::json::object> summaries;
   for (const auto& field : read.document.fields.entries()) {
-    const auto& text = field.second.value;
-    if (!text || text->size() > kSummaryBytesMax) continue;
-    std::error_code malformed;
-    const auto summary = boost::json::parse(*text, malformed);
-    if (summary.is_object()) summaries[field.first] = checked_summary(summary);
+    if (auto summary = parse_summary(field.second.value.value_or("")))
+      summaries[field.first] = std::move(*summary);
   }
   co_return summaries;
 }

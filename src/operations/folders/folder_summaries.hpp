@@ -24,7 +24,7 @@ bool summaries_differ(boost::json::object a, boost::json::object b);
 /// None removes it.
 core::Task<core::Result<void>> publish_summary(const services::folders::Context& context, std::string id,
                                                std::optional<boost::json::object> summary);
-/// By the folder's id. Fields that are unknown or have another type are left out.
+/// By the folder's id, as parse_summary() returns them.
 core::Task<core::Result<std::map<std::string, boost::json::object>>> read_summaries(
     const services::folders::Context& context);
 

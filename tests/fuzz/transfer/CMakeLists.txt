@@ -1,1 +1,2 @@
 kadenza_fuzzer(transfer_delta_fuzz LINK kadenza_distributed_transfer)
+kadenza_fuzzer(transfer_uplink_fuzz LINK kadenza_distributed_transfer)

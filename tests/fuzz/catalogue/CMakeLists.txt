@@ -1,0 +1,1 @@
+kadenza_fuzzer(catalogue_codec_fuzz LINK kadenza_services_catalogue)

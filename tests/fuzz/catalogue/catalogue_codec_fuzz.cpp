@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// An analysis or a song from another node or from a damaged disk: what is accepted survives a round trip.
+#include <cstddef>
+#include <cstdint>
+#include <span>
+
+#include "core/check.hpp"
+#include "services/catalogue/song_codec.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace kadenza::services::catalogue;
+  const std::span bytes(data, size);
+  // Encodings are compared, because a NaN differs from itself.
+  if (const auto facts = decode_facts(bytes)) {
+    const auto encoded = encode_facts(*facts);
+    const auto again = decode_facts(encoded);
+    KADENZA_CHECK(facts->waveform.size() <= size && again && encode_facts(*again) == encoded);
+  }
+  if (const auto texts = decode_texts(bytes)) KADENZA_CHECK(decode_texts(encode_texts(*texts)) == texts);
+  (void)decode_song(bytes);
+  return 0;
+}
