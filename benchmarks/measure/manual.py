@@ -26,7 +26,8 @@ MAIN_ROWS = (
 )
 # The page has one figure for each quantity that a user notices, and few of its variants. ./bench prints them all.
 OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index",
-                  "large", "overload", "documents", "scrobble"}
+                  "large", "overload", "documents", "scrobble",
+                  "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album"}
 OMITTED_ROWS = {
     "import": "import of",
     "audio": "64 KiB ranges|.*64 connections, TLS",

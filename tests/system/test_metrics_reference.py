@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""docs/reference/metrics.md lists exactly the metrics that a node has, with their types and labels."""
+"""docs/reference/metrics.md and other_metrics.txt list exactly the metrics that a node has, with their types and labels.
+
+Dashboards depend on them, so a name in either list stays.
+"""
 import re
 
 from cluster import Cluster
@@ -11,6 +14,8 @@ ONLY_WITH_PROBLEMS = {"kadenza_problem_since_timestamp_seconds": ("gauge", {"id"
 REFERENCE = (REPOSITORY / "docs/reference/metrics.md").read_text()
 DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels)))
               for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", REFERENCE, re.MULTILINE)}
+OTHERS = (REPOSITORY / "tests/system/other_metrics.txt").read_text().splitlines()
+DOCUMENTED |= {name: (kind, set(labels)) for name, kind, *labels in map(str.split, OTHERS)}
 
 
 def test_the_reference_matches_a_node(new_node, next_tune, tmp_path):
@@ -29,6 +34,7 @@ def test_the_reference_matches_a_node(new_node, next_tune, tmp_path):
     served = {name: (kind, labels(name)) for name, kind in re.findall(r"^# TYPE (\w+) (\w+)$", text, re.MULTILINE)}
     assert served | ONLY_WITH_PROBLEMS | {ONLY_WITH_HTTPS: ("gauge", set()),
                                           ONLY_WITH_DOMAIN: ("gauge", set())} == DOCUMENTED
+    assert set(re.findall(r"^# HELP (\w+) \S", text, re.MULTILINE)) == served.keys()
 
 
 def test_the_source_and_the_alerts_name_only_documented_metrics():
