@@ -14,6 +14,7 @@
 
 #include "core/blocking.hpp"
 #include "core/json_getters.hpp"
+#include "core/json_input.hpp"
 #include "core/log.hpp"
 #include "core/replace_file.hpp"
 #include "distributed/transfer/uplink_json.hpp"
