@@ -175,8 +175,9 @@ struct SteppedTime final : core::Clock, core::Timers {
 };
 
 TEST_F(FolderContents, OtherNodesErasuresAreReadAfterACatalogueChangeAndOtherwiseHourly) {
-  const auto one = write_album("One", "One");
-  add();
+  const auto one = write_album("One", "One", 3);
+  upload(one[0]);
+  upload(one[1]);
   SteppedTime time(io_.get_executor(), time_.now());
   std::set<core::Digest> evicted;
   const Context& given = service_->context();
@@ -218,8 +219,7 @@ TEST_F(FolderContents, OtherNodesErasuresAreReadAfterACatalogueChangeAndOtherwis
   pass_periods(1);
   EXPECT_THAT(evicted, ElementsAre(hash(one[0])));
 
-  write_album("Two", "Two");
-  scan();
+  upload(one[2]);
   pass_periods(1);
   announce(one[1]);
   pass_periods(1);
