@@ -216,6 +216,7 @@ TEST_F(Protocol, ConnectionsAreLimited) {
 }
 
 TEST_F(Protocol, StoppingLetsRequestsFinishAndClosesIdleConnections) {
+  options.timeouts.shutdown = std::chrono::minutes(5);
   const auto path = big_song();
   start();
   testing::HttpClient idle(port());
