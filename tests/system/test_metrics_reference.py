@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""docs/reference/metrics.md and other_metrics.txt list exactly the metrics that a node has, with their types and labels.
+"""docs/reference/metrics.md and other_metrics.txt list exactly a node's metrics, with their types and labels.
 
 Dashboards depend on them, so a name in either list stays.
 """
