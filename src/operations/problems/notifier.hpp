@@ -9,6 +9,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/clock.hpp"
+#include "core/error.hpp"
 #include "core/task.hpp"
 #include "operations/problems/notification.hpp"
 
