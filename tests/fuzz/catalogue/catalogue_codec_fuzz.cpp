@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// An analysis or a song from another node or from a damaged disk: what is accepted survives a round trip.
+// Bytes from another node or a damaged disk: analyses and texts survive a round trip, and no song crashes.
 #include <cstddef>
 #include <cstdint>
 #include <span>
