@@ -195,9 +195,34 @@ bool HandOver::note(const HeldCopy& song, const core::NodeId& node, v1::Keeping 
 }
 
 core::Task<void> HandOver::let_go(const std::vector<Offer>& offers) {
-  for (const auto& offer : offers) {
-    if (is_safe(offer.song.version.id)) co_await drop(offer);
+  std::vector<Offer> due;
+  for (std::size_t i = 0; i < offers.size(); ++i) {
+    const auto& id = offers[i].song.version.id;
+    if (is_safe(id) && !parts_.settings.changing() && parts_.promises.may_let_go(id))
+      due.push_back(offers[i]);
+    if (due.size() < kSongsAtOnce && i + 1 < offers.size()) continue;
+    co_await renew_folder_leases(due);
+    for (auto& offer : due) co_await drop(std::move(offer));
+    due.clear();
   }
+}
+
+/// A lease does not keep anybody from overwriting or deleting a file in a library folder.
+core::Task<void> HandOver::renew_folder_leases(const std::vector<Offer>& offers) {
+  std::vector<Offer> doubtful;
+  for (const auto& offer : offers) {
+    auto& answers = answers_.at(offer.song.version.id);
+    auto leases = answers.promised_until;
+    for (const auto& node : answers.by_reference) answers.promised_until.erase(node);
+    if (is_safe(offer.song.version.id)) {
+      answers.promised_until = std::move(leases);
+    } else {
+      doubtful.push_back(offer);
+    }
+  }
+  std::ranges::sort(doubtful, {}, [](const Offer& offer) { return offer.song.version.id; });
+  const auto requests = co_await batches(doubtful);
+  for (const auto& batch : requests) (void)co_await ask(batch);
 }
 
 core::Task<void> HandOver::drop(Offer offer) {

@@ -102,6 +102,7 @@ class HandOver {
   core::Task<std::vector<Batch>> batches(const std::vector<Offer>& offers);
   core::Task<bool> ask(const Batch& batch);
   bool note(const HeldCopy& song, const core::NodeId& node, v1::Keeping answer, core::Instant promised_until);
+  core::Task<void> renew_folder_leases(const std::vector<Offer>& offers);
   core::Task<void> drop(Offer offer);
   core::Task<placement::Order> order_of(const core::SongId& id);
 

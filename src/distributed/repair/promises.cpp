@@ -51,16 +51,24 @@ bool Promises::promise(const RowVersion& song) {
   return true;
 }
 
-bool Promises::let_go(const core::SongId& id) {
+bool Promises::is_free(const core::SongId& id) const {
   const auto now = clock_.now();
-  const std::lock_guard lock(mutex_);
   const auto found = entries_.find(id);
-  const bool is_new = found != entries_.end() && found->second.is_new;
-  if (!is_new && now < started_ + time_) return false;
-  auto& entry = entries_[id];
+  const Entry entry = found != entries_.end() ? found->second : Entry();
+  if (!entry.is_new && now < started_ + time_) return false;
   const bool bound = entry.bound_until && *entry.bound_until >= now;
-  if (entry.going || (bound && !core::planted(core::PlantedBug::kPromiseForgotten))) return false;
-  entry.going = true;
+  return !entry.going && (!bound || core::planted(core::PlantedBug::kPromiseForgotten));
+}
+
+bool Promises::may_let_go(const core::SongId& id) {
+  const std::lock_guard lock(mutex_);
+  return is_free(id);
+}
+
+bool Promises::let_go(const core::SongId& id) {
+  const std::lock_guard lock(mutex_);
+  if (!is_free(id)) return false;
+  entries_[id].going = true;
   return true;
 }
 

@@ -39,6 +39,8 @@ class Promises {
   /// without a break since it was, or is being let go.
   bool promise(const RowVersion& song);
 
+  /// What let_go() would return now.
+  bool may_let_go(const core::SongId& id);
   /// False while a promise binds. Otherwise none is made until settled().
   bool let_go(const core::SongId& id);
   /// What was let go is gone, or stays after all.
@@ -52,6 +54,7 @@ class Promises {
     bool is_new = false;  ///< it came after the start
     bool going = false;
   };
+  bool is_free(const core::SongId& id) const;
   void forget_old();
 
   const core::Clock& clock_;

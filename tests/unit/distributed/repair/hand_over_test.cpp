@@ -233,12 +233,19 @@ struct RepeatedOffer : ::testing::Test, HandoffSource {
   core::Task<core::Result<v1::KeepReply>> request_leases(kademlia::Contact to, std::vector<HeldCopy>,
                                                          std::vector<core::NodeId>) override {
     v1::KeepReply reply;
-    reply.add_songs(to.id == full ? v1::NO_ROOM : v1::PROMISED);
+    reply.add_songs(to.id == special ? special_answer : v1::PROMISED);
     reply.set_promise_ms(kPromise / 1ms);
     co_return reply;
   }
-  core::Task<void> delete_copy(HeldCopy) override { co_return; }
+  core::Task<void> delete_copy(HeldCopy) override {
+    deleted = true;
+    co_return;
+  }
 
+  core::Task<bool> is_dropped(HandOver& hand_over, const std::vector<Offer>& offers) const {
+    co_await hand_over.let_go(offers);
+    co_return deleted;
+  }
   void expect_only_the_first_to_be_unfinished() {
     Promises promises(world.clock, kPromise);
     auto& directory = *world.nodes[world.order(id).back()].process().directory;
@@ -253,7 +260,9 @@ struct RepeatedOffer : ::testing::Test, HandoffSource {
 
   replication::World world{5};
   const core::SongId id = core::song_id("Song", "Somebody", "");
-  core::NodeId full;
+  core::NodeId special;
+  v1::Keeping special_answer = v1::NO_ROOM;
+  bool deleted = false;
 };
 
 TEST_F(RepeatedOffer, RenewingLeasesLeavesNothingUnfinished) {
@@ -261,8 +270,24 @@ TEST_F(RepeatedOffer, RenewingLeasesLeavesNothingUnfinished) {
 }
 
 TEST_F(RepeatedOffer, AFullReplicaIsPassedOverInTheSameRound) {
-  full = world.nodes[world.order(id).front()].id;
+  special = world.nodes[world.order(id).front()].id;
   expect_only_the_first_to_be_unfinished();
+}
+
+TEST_F(RepeatedOffer, ALeaseOfAFolderFileIsConfirmedBeforeACopyIsDropped) {
+  special = world.nodes[world.order(id).front()].id;
+  Promises promises(world.clock, kPromise);
+  auto& directory = *world.nodes[world.order(id).back()].process().directory;
+  HandOver hand_over({directory, *this, promises, world.clock, world.settings});
+  const std::vector<Offer> offers{{.song = {{id, 1}, 100}, .have = {}}};
+  promises.stored(offers.front().song.version);
+  for (const auto later_answer : {v1::COMING, v1::PROMISED_IN_PLACE}) {
+    special_answer = v1::PROMISED_IN_PLACE;
+    world.wait(hand_over.offer(offers));
+    ASSERT_TRUE(hand_over.is_safe(id));
+    special_answer = later_answer;
+    EXPECT_EQ(world.wait(is_dropped(hand_over, offers)), later_answer == v1::PROMISED_IN_PLACE);
+  }
 }
 
 struct Leaving : ::testing::Test {
