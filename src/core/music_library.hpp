@@ -72,6 +72,7 @@ struct UploadOutcome {
   bool updated = false;           ///< the song was updated, restored or replaced as the overrides asked
   std::vector<Message> warnings;  ///< of the tag reader
   FileIdentity source{};          ///< to be remembered for TagOverrides::previous
+  bool partly_stored = false;     ///< other audio won the id, but some replicas may have stored this file
 };
 
 /// An upload under way. Destroying it before finish() leaves nothing behind. One owner, one call at a time.

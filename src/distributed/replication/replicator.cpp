@@ -207,7 +207,7 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
   auto placed = co_await write_replicas(std::move(parts), std::move(write));
   if (!placed) co_return std::unexpected(std::move(placed).error());
   core::UploadOutcome outcome{std::move(placed->song), placed->added, placed->song.audio == audio, true};
-  outcome.same_audio = outcome.song.audio == audio;
+  outcome.partly_stored = !outcome.same_audio;
   if (outcome.same_audio) outcome.searchable = co_await announced(outcome.song);
   co_return outcome;
 }

@@ -150,6 +150,18 @@ std::optional<core::Release> removal_naming(const Song& hold, const Song& song) 
 
 }  // namespace
 
+LoserIds::LoserIds(const Editing& editing, const Song& loser, const Song& winner)
+    : lost_(loser.id), by_edition_(is_other_edition(editing, loser, winner)) {}
+
+Song LoserIds::next(Song song) {
+  if (!by_edition_) return with_next_qualifier(std::move(song));
+  do {
+    song.tags.album_qualifier = rules::ingest::edition_qualifier(++edition_);
+    song.id = song.tags.song_id();
+  } while (song.id == lost_);
+  return song;
+}
+
 Task<Result<bool>> needs_own_song(const Editing& editing, Song loser, Song winner) {
   if (loser.audio == winner.audio) co_return false;
   KADENZA_CO_TRY(const auto hold, co_await hold_of(editing, loser));
@@ -179,16 +191,10 @@ Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, So
     KADENZA_CO_TRY(copy.cover, co_await editing.songs.cover_of(id));
   }
   auto song = loser.song;
-  const bool by_edition = is_other_edition(editing, song, winner);
+  LoserIds ids(editing, song, winner);
   KADENZA_CO_TRY(bool filed, co_await has_replaced(editing, song));
-  for (std::size_t edition = 2; !filed; ++edition) {
-    if (by_edition) {
-      song.tags.album_qualifier = rules::ingest::edition_qualifier(edition);
-      song.id = song.tags.song_id();
-      if (song.id == id) continue;
-    } else {
-      song = with_next_qualifier(std::move(song));
-    }
+  while (!filed) {
+    song = ids.next(std::move(song));
     copy.record.song = editing.songs.check_extended() ? song : formats::without_extensions(song);
     RangeReader read = [&editing, id](core::ByteRange range) { return editing.songs.read(id, range); };
     KADENZA_CO_TRY(auto bytes, co_await receive_copy(editing, SongStore::Purpose::replica(song.audio),

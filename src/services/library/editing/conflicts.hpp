@@ -9,6 +9,21 @@
 /// several replicas at once. Threading as in editing.hpp.
 namespace kadenza::services::library {
 
+/// The ids under which a loser is tried in turn: editions of its album, or qualified titles. Every node that
+/// files the loser must use these, or it becomes two songs.
+class LoserIds {
+ public:
+  LoserIds(const Editing& editing, const core::Song& loser, const core::Song& winner);
+
+  /// `song` with the next qualifier and its id.
+  core::Song next(core::Song song);
+
+ private:
+  core::SongId lost_;
+  bool by_edition_;
+  std::size_t edition_ = 1;
+};
+
 /// Whether the loser has yet to become a song of its own. Otherwise it is an alternate, an earlier version of
 /// the winner, or already filed.
 core::Task<core::Result<bool>> needs_own_song(const Editing& editing, core::Song loser, core::Song winner);

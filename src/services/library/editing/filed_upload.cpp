@@ -155,6 +155,7 @@ core::UploadOutcome UploadExecutor::report(const Whereabouts& whereabouts) {
 /// The replicas may know of a song with this id that this node's catalogue does not have yet.
 UploadExecutor::Done UploadExecutor::add(std::optional<Song> matched) {
   if (upload_.lyrics && request_.extended) KADENZA_CO_TRY_VOID(co_await store_lyrics());
+  std::optional<LoserIds> refiled;
   while (true) {
     auto record = request_.extended ? upload_ : formats::without_extensions(upload_);
     KADENZA_CO_TRY(auto stored, co_await file_.store_as(std::move(record)));
@@ -163,7 +164,9 @@ UploadExecutor::Done UploadExecutor::add(std::optional<Song> matched) {
     outcome_.searchable = stored.searchable || !stored.added;
     if (stored.added) break;
     if (matched || !is_another_song(row_, upload_, overrides_)) co_return co_await reconcile();
-    upload_ = with_next_qualifier(std::move(upload_));
+    // A replica that has stored the file under the lost id files it again too.
+    if (stored.partly_stored && !refiled) refiled.emplace(editing_, upload_, core::as_stored(row_));
+    upload_ = refiled ? refiled->next(std::move(upload_)) : with_next_qualifier(std::move(upload_));
   }
   if (matched && matched->overlay) {
     row_ = with_amendments_of(row_, *matched);
