@@ -48,6 +48,21 @@ bool ends_by_command(const Overwrite& last) {
           !last.successor.missing);
 }
 
+/// The records of a hold may all have been lost with a disk, while another record still keeps its file.
+Task<Result<void>> restore_hold_record(const Editing& editing, Song hold) {
+  const auto here = co_await editing.songs.record(hold.id);
+  if (here || core::release_of(hold) || hold.source) co_return Result<void>();
+  KADENZA_CO_TRY(const auto rows, co_await rows_with_audio(editing, hold.audio));
+  for (const Song& row : rows) {
+    const auto other = co_await editing.songs.record(row.id);
+    if (!other || (*other)->song.audio != hold.audio) continue;
+    core::SongRecord record{core::as_stored(hold), (*other)->chunks, {}};
+    (void)co_await editing.songs.adopt(std::move(record));
+    break;
+  }
+  co_return Result<void>();
+}
+
 }  // namespace
 
 Task<Result<void>> check_expendable(const Editing& editing, Song row, core::Deadline deadline) {
@@ -74,6 +89,7 @@ Task<Result<void>> check_expendable(const Editing& editing, Song row, core::Dead
   for (Overwrite& step : chain) {
     if (step.release.proof == Release::Proof::kNone) co_return unproved_overwrite();
     if (core::is_expired(step.successor)) continue;
+    KADENZA_CO_TRY_VOID(co_await restore_hold_record(editing, step.successor));
     // A row loses its source with the folder's file, but that node's store still is no backup.
     if (!step.successor.source) step.successor.source = step.release.folder_node;
     const bool backed_up = co_await editing.replication.is_backed_up(step.successor, deadline);

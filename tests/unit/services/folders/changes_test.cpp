@@ -222,6 +222,16 @@ TEST_F(FolderChanges, OnlyPruningEverythingGivesUpTheLastBackupOfALostFile) {
   EXPECT_TRUE(may_expire(moss_));
 }
 
+TEST_F(FolderChanges, OldTagsMayExpireOnceAnyRecordKeepsTheRetaggedFile) {
+  overwrite("pier.mp3", retagged_);
+  erase("pier.mp3");
+  scan();
+  EXPECT_FALSE(may_expire(first_));
+  upload(retagged_);
+  ASSERT_FALSE(await(library_->songs().record(hold(retagged_).id)));
+  EXPECT_TRUE(may_expire(first_));
+}
+
 TEST_F(FolderChanges, DiscImagesAreBackedUpIfTheyAreMusicAndTheFolderWasAddedSince) {
   auto settings = folder().state().settings;
   settings.disc_images = false;
