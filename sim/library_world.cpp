@@ -506,7 +506,15 @@ void LibraryWorld::check_removal(const LibraryHost& host, const core::Song& song
   happened("copies let go");
   if (options_.verbose) narrate("host {} drops {}", host.address, describe_row(song));
   // The file ledger finds out whether it was right to expire.
-  if (const auto row = host.rows.row(song.id); row && core::is_expired(*row)) return;
+  const auto row = host.rows.row(song.id);
+  if (row && core::is_expired(*row)) return;
+  // Likewise for an outdated record, which goes with the expired hold of its file.
+  if (row && row->audio != song.audio &&
+      std::ranges::any_of(host.rows.rows_with(song.audio), [&song](const core::Song& other) {
+        const auto hold = core::Hold::of(other);
+        return hold && hold->song == song.id && !hold->folder.empty() && core::is_expired(other);
+      }))
+    return;
   // One file in a folder may count, whatever has become of it since its lease, but never as the only copy.
   const bool has_file = is_from_folder(song) && lowest_.replicas > 1;
   const auto others = intact_copies(song, &host) + lost_lately() + (has_file ? 1 : 0);
