@@ -127,7 +127,9 @@ core::Task<void> NodeNetwork::joined(core::Duration patience) {
   }
   core::log::warn(
       "no other node has responded yet; this node serves its local data and keeps retrying. Check that one "
-      "member accepts connections on its RPC port, or specify a member with --bootstrap HOST:PORT");
+      "member accepts connections on its RPC port, or specify a member with --bootstrap HOST:PORT. If all "
+      "members that it knew have been replaced, stop it and copy a member's file cluster-document into its "
+      "data folder");
 }
 
 core::Task<void> NodeNetwork::stop() {

@@ -427,3 +427,18 @@ def test_nothing_is_restored_into_an_empty_mount_point(new_node):
         assert song.exists()
     finally:
         shutil.rmtree(mount_point)
+
+
+def test_a_node_without_replicas_returns_after_all_others_were_replaced(world):
+    ana, ben, laptop = world.join(), world.join(), world.join("--no-replicas")
+    back_up(laptop, album("Tides", 0))
+    world.stop(laptop)
+    for node in (ana, ben):
+        world.replace_data(node, as_successor=True)
+    world.start(laptop)
+    wait_until(lambda: "cluster-document" in laptop.log(), "it advises a remedy")
+    world.stop(laptop)
+    world.copy_cluster_document(laptop)
+    world.start(laptop)
+    world.connect()
+    back_up(laptop, album("Later", 10))

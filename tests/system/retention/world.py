@@ -207,7 +207,7 @@ class World(Cluster):
         self.away = None  # the node that is cut off from the others
         self.full = []  # the nodes that have no space left
         self.common_options = [*SHORT_GRACE, "--threads", "1"]
-        self.backups = {}  # node: its archive, and the id that its folder had
+        self.backups = {}  # node: its archive, the id that its folder had, and those of the other nodes
         self._partition = contextlib.ExitStack()
 
     def _new_machine(self, options, binary):
@@ -290,20 +290,26 @@ class World(Cluster):
         result = subprocess.run(["tar", "--create", "--file", archive, "--directory", node.data,
                                  *(f"--exclude=./{name}" for name in left_out), "."], capture_output=True)
         assert result.returncode in (0, 1), result.stderr
-        self.backups[node] = archive, None if node.disk.must_add else node.disk.id
+        self.backups[node] = archive, None if node.disk.must_add else node.disk.id, set(map(id_of, self.others(node)))
 
     def restore_backup(self, node):
         """Then its owner sets the library folder up again as it was last."""
-        archive, folder = self.backups[node]
+        archive, folder, known = self.backups[node]
         self.stop(node, kill=True)
         shutil.rmtree(node.data)
         node.data.mkdir(0o700)
         subprocess.run(["tar", "--extract", "--file", archive, "--directory", node.data], check=True)
+        if known and not node.stores and not known & set(map(id_of, self.others(node))):
+            self.copy_cluster_document(node)
         self.start(node)
         self.connect()
         if folder not in (None, node.disk.id):
             wait_for_none(lambda: not control(node, "folder.remove", folder=folder, forget=True), "it is forgotten")
         node.disk.must_add = folder != node.disk.id
+
+    def copy_cluster_document(self, node):
+        """As its log advises a stopped node that knows only members that have been replaced since."""
+        shutil.copy(self.others(node)[0].data / "cluster-document", node.data)
 
     def shorten_grace(self):
         """Until their next start, for nodes whose default of 15 minutes is too long to wait for."""
