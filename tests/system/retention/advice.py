@@ -59,6 +59,8 @@ def follow_all(run, random, node):
     text = run_as_printed(run, node, ["folder", "status"])
     text += "".join(finding["detail"] for finding in control(node, "doctor")["findings"])
     followed = {"folder status", "doctor"}
+    if "Do not run it until another node has a backup" in " ".join(text.split()):
+        followed.add("folder scan --release-copies")
     while left := sorted({" ".join(advice.split()) for advice in ADVICE.findall(text)} - followed):
         followed.add(advice := pick(random, left))
         text += follow(run, random, node, advice)

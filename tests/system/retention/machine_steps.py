@@ -54,7 +54,7 @@ def machine_dies(run, random):
         steps.kill_disk(run, node)
     run.world.replace_data(node)
     steps.restore_folder(run, node)
-    run.catch_up()
+    run.catch_up(first=node)  # until it adds its folder, or for a day, it fetches no backup of the restored files
 
 
 @step(4)

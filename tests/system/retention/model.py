@@ -53,6 +53,7 @@ class Folder:
     suspect: dict = dataclasses.field(default_factory=dict)  # path of a damaged file: the good one
     doubtful: set = dataclasses.field(default_factory=set)  # overwritten paths, which the node may find suspect or not
     flagged: set = dataclasses.field(default_factory=set)  # those of them that it does
+    ever_flagged: set = dataclasses.field(default_factory=set)  # each (path, file) that has been among those
     undone: set = dataclasses.field(default_factory=set)  # each (path, file) that a repair has brought back
     backup: dict = dataclasses.field(default_factory=dict)  # path: (claim, modification time) that a restore must give
     snapshots: list = dataclasses.field(default_factory=list)
@@ -183,6 +184,11 @@ class Model:
         releases = [self.in_flight] if uploaded else [self.in_flight, self.in_flight_from_folders]
         self.claims.append(Claim(file, self.step, song=song, until=min(one.get(file, math.inf) for one in releases),
                                  follows_folder=not uploaded and (file in self.written or not known_to_all)))
+
+    def may_follow_retag(self, file):
+        """A song keeps the old tags' file only for as long as the folder's owner may not change it."""
+        if any(folder.was_retagged(file) and file not in folder.present.values() for folder in self.folders.values()):
+            self._end(file, 0, lambda claim: claim.follows_folder and claim.step == self.step)
 
     def acknowledge_recording(self, file, song):
         """The song may keep a file with other tags in place of the upload."""
@@ -345,15 +351,19 @@ class Model:
             self._end_audio(file, 0, lambda earlier: earlier.folder == name and earlier.until != math.inf)
 
     def retags_proved(self, name, path):
-        """Nothing keeps the versions with the audio of the backed-up one, or a companion's, beyond their 30 days."""
+        """Nothing keeps the versions with the audio of the backed-up one, or a companion's, beyond their 30 days.
+        The audio of a suspect file is not hashed, so there is no proof for it."""
         folder = self.folders[name]
         if not (file := folder.present[path]).damage:
             folder.history -= {(path, one) for one in folder.versions(path) - {file}
-                               if one.audio == file.audio and not one.damage}
+                               if one.audio == file.audio and not one.damage} - folder.ever_flagged
 
     def take_snapshot(self, name, time):
         folder = self.folders[name]
-        folder.snapshots.append(Snapshot(self.day, time, dict(folder.backup), set(folder.present)))
+        # A companion whose album has moved away is no longer covered, and may be listed as deleted.
+        backup = {path: entry for path, entry in folder.backup.items()
+                  if entry[0].file.audio or path.split("/")[0] in folder.albums()}
+        folder.snapshots.append(Snapshot(self.day, time, backup, set(folder.present)))
 
     def prune(self, name):
         """Gives up the deleted paths, which for the node include those that it has not seen come back."""

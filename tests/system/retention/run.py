@@ -79,6 +79,7 @@ class Run:
         status, rest, folder = node.disk.status(), {}, self.model.folders[node.name]
         copied = set().union(*(friend.blobs() for friend in self.world.others(node)))
         folder.flagged = {path for path in folder.doubtful & set(folder.present) if status.get(path, {}).get("suspect")}
+        folder.ever_flagged |= {(path, folder.present[path]) for path in folder.flagged}
         for path, file in folder.present.items():
             entry = status.get(path, {})
             suspect = entry.get("suspect", False)
@@ -121,7 +122,7 @@ class Run:
         if rest := self.read_status(node):
             self.note(f"  not backed up on {node.name}: {rest}")
 
-    def catch_up(self):
+    def catch_up(self, first=None):
         self.world.connect()
         if not self.model.has_holds and self.world.is_whole and not self.old_nodes():
             wait_for_none(lambda: not self.world.has_holds(), "the feature level rises")
@@ -130,7 +131,7 @@ class Run:
             for node in self.world.nodes:
                 node.disk.must_add = True  # for the companions
                 self.model.folders[node.name].backup.clear()
-        for node in self.world.nodes if self.world.is_whole else ():
+        for node in sorted(self.world.nodes, key=lambda node: node is not first) if self.world.is_whole else ():
             self.scan(node)
 
     # ---- checks
@@ -239,9 +240,14 @@ class Run:
 
         wait_for_none(hidden, "the trash lists the released files")
 
-    def check_freed(self, files):
+    def check_freed(self, files, or_unlisted=False):
+        """A file that a replica had in place of an expired song's later one begins another 30 days as `unlisted`."""
+        def left():
+            entries = trash(self.world.nodes[0]) if or_unlisted else []
+            return self.copies({*files} - {pool()[one["hash"]] for one in entries if one["cause"] == "unlisted"})
+
         self.note(f"  {len(files)} files must be freed")
-        wait_for_none(lambda: self.copies(files), "the space is freed")
+        wait_for_none(left, "the space is freed")
 
     def state(self):
         lines = []

@@ -200,6 +200,7 @@ def restore_song(run, random):
     song, file = pick(random, sorted((song["id"], pool()[song["audio_hash"]]) for song in items(node, "/removed")))
     run.note(f"{node.name} restores {song[:4]} with {file}")
     bring_back(run, node, song, file, f"/songs/{song}/restore")
+    run.model.may_follow_retag(file)
 
 
 def pick_alternate(random, songs):
@@ -506,7 +507,7 @@ def pass_days(run, random, days):
     run.world.pass_days(days)
     if healthy:
         run.check_trash()
-        run.check_freed(run.model.overdue())
+        run.check_freed(run.model.overdue(), or_unlisted=True)
         run.check_fetchable(pick(random, run.world.nodes))
 
 
