@@ -122,8 +122,10 @@ def test_a_node_that_joins_again_without_its_membership_file_keeps_its_new_users
     one.start()
     (other.data / "membership").unlink()
     other.options[-1] = token_of(one)
+    other.options[other.options.index("--name") + 1] = "renamed"
     other.start()
     wait_until(lambda: as_user(one, dora, "GET", "/session").ok, "the other node knows her")
+    assert other.log().count(f" as {other.name}\n") == 2, "it keeps the name by which its folders are listed"
 
 
 def test_a_node_that_was_off_erases_a_removed_users_data(cluster):

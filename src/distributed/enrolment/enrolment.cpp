@@ -267,10 +267,13 @@ Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
 
   auto members = options_.membership->members();
   const std::string& wish = invited->empty() ? request.name() : *invited;
-  KADENZA_CO_TRY(const std::string name, free_name(members, node, wish));
+  // A member that joins again keeps its name, by which its folders are listed.
+  const Member* listed = find(members, node);
+  KADENZA_CO_TRY(const std::string name,
+                 listed != nullptr ? Result<std::string>(listed->name) : free_name(members, node, wish));
   KADENZA_CO_TRY(const Certificate certificate,
                  issuer->authority->certify(request.certificate_request(), now));
-  if (find(members, node) == nullptr) {
+  if (listed == nullptr) {
     Member member{node, name, now, std::nullopt};
     auto added = co_await options_.membership->add(std::move(member));
     if (!added) co_return std::unexpected(std::move(added).error());
