@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -84,7 +85,7 @@ class Erasure {
     KADENZA_CO_TRY_VOID(co_await announce_erased(context_, files_));
     if (!result_.complete) co_return result_;  // the next try finds the file by its versions
     file_lists::VersionFilter erased = [this](const std::string& path, const KnownFile& file) {
-      return is_target(path) || is_earlier_name(file);
+      return is_target(path) || is_earlier_name(file) || is_from_before_rename(path, file);
     };
     KADENZA_CO_TRY(result_.complete,
                    co_await file_lists::drop_versions(context_.documents, request_.folder, std::move(erased),
@@ -106,7 +107,15 @@ class Erasure {
                                              [this](const auto& path) { return is_target(path); });
   }
 
+  /// A file without songs has only its bytes to be known by, so its earlier contents are found by their path.
+  bool is_from_before_rename(const std::string& path, const KnownFile& version) const {
+    const auto renamed = renamed_.find(path);
+    return renamed != renamed_.end() && !is_recording(path, version) && version.until != core::WallTime() &&
+           version.until <= renamed->second;
+  }
+
   void take(const KnownFile& file) {
+    if (file.since != core::WallTime()) arrivals_.emplace(file.hash, file.since);
     for (const std::string& path : retagged_copies(folder_.list->known(), file)) {
       if (!is_target(path)) copies_[path].insert(hold_id(folder_, *held_file(file)));
     }
@@ -126,11 +135,16 @@ class Erasure {
     bool found = false;
     const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
       found = found || is_target(path);
-      if (is_target(path) || is_earlier_name(file)) take(file);
+      // One scan found these bytes gone from here, and at a path that is being erased.
+      if (!is_target(path) && file.hash != core::Digest{} && !is_recording(path, file) &&
+          arrivals_.contains({file.hash, file.until}))
+        renamed_[path] = std::max(renamed_[path], file.until);
+      if (is_target(path) || is_earlier_name(file) || is_from_before_rename(path, file)) take(file);
     };
     for (const auto& [path, file] : folder_.list->known().files()) note(path, file);
-    // The second pass finds the earlier names of what the first one found.
-    for (int pass = 0; pass < 2; ++pass) {
+    // Each pass finds the earlier names of what the one before found.
+    const auto known = [this] { return files_.size() + arrivals_.size() + renamed_.size(); };
+    for (std::optional<std::size_t> before; std::exchange(before, known()) != known();) {
       KADENZA_CO_TRY(const bool complete,
                      co_await file_lists::visit_versions(context_.documents, request_.folder, note,
                                                          context_.deadline()));
@@ -276,7 +290,11 @@ class Erasure {
   std::set<core::Digest> files_, tracks_;  ///< all that are erased, and those that were cut from CUE images
   std::set<core::SongId> ids_;             ///< their FileSong::id
   std::set<core::Digest> streams_;         ///< their audio without tags
-  std::set<core::SongId> needed_;          ///< the holds that other paths of the folder need
+  std::set<std::pair<core::Digest, core::WallTime>>
+      arrivals_;  ///< their hashes, and when each came to a path
+  std::map<std::string, core::WallTime>
+      renamed_;                    ///< earlier paths of files without songs, and when they left
+  std::set<core::SongId> needed_;  ///< the holds that other paths of the folder need
   std::map<std::string, std::set<core::SongId>>
       copies_;  ///< files that stay, and the erased holds with their audio
   std::vector<file_lists::ListedFolder> folders_;

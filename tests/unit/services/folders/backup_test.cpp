@@ -227,6 +227,22 @@ TEST_F(FolderContents, OtherNodesErasuresAreReadAfterACatalogueChangeAndOtherwis
   await(background.stop());
 }
 
+TEST_F(FolderContents, ErasingARenamedDocumentFindsItsVersionsAtTheOldPathButNotItsSuccessor) {
+  write_album("One", "One");
+  write("One/visa.txt", "first");
+  add();
+  write("One/visa.txt", "the second");
+  scan();
+  move("One/visa.txt", "One/renamed.txt");
+  scan();
+  write("One/visa.txt", "another document");
+  scan();
+  write("One/visa.txt", "another document, edited");
+  scan();
+  EXPECT_EQ(must(service_->erase(music_, "One/renamed.txt", false)).files, 2U);
+  EXPECT_EQ(must(service_->erase(music_, "One/visa.txt", true)).files, 2U);
+}
+
 TEST_F(FolderContents, AnErasedFileLeavesWithItsVersionsAndStaysOut) {
   const auto one = write_album("One", "One");
   const auto retagged = one[1].with("TCON", "Diary");
