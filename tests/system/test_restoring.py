@@ -442,3 +442,11 @@ def test_a_node_without_replicas_returns_after_all_others_were_replaced(world):
     world.start(laptop)
     world.connect()
     back_up(laptop, album("Later", 10))
+
+
+def test_a_friends_folder_is_neither_restored_unasked_nor_offered_while_its_node_is_off(world, tmp_path):
+    ana, ben = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    assert "no folder to restore" in folder(ben, "restore", expect=1)["error"]["detail"]
+    world.stop(ana)
+    assert "Only if that machine is gone for good" in said(ben, "folder", "restore", ana.disk.id, "--to", tmp_path / "Copy")

@@ -148,6 +148,7 @@ class FolderRestore {
 
   /// `is_named`: the user has chosen the folder. Returns the report.
   core::Result<boost::json::value> run(bool is_named) {
+    if (!is_named) KADENZA_TRY_VOID(check_not_a_friends());
     KADENZA_TRY_VOID(offer_takeover(is_named));
     KADENZA_TRY_VOID(confirm_mixing());
     KADENZA_TRY(const auto backup, list_backup(options_));
@@ -227,8 +228,14 @@ class FolderRestore {
       if (options_.at || is_empty || (plan && !core::json_flag(*plan, "lost"))) return;
       if (plan && is_friends_namesake(folder_, *plan)) return;
       const bool is_taken = is_lost_ && own_folder_at_target() != nullptr;
-      out << trf("To read it in place on this node, run: {}",
-                 is_taken ? restore_command(options_.folder) + " --yes" : add_command_for(options_, report))
+      const auto command =
+          is_taken ? restore_command(options_.folder) + " --yes" : add_command_for(options_, report);
+      out << (plan && core::json_flag(*plan, "offline")
+                  ? trf("The node {} is offline, and keeps its folder. Only if that machine is gone for "
+                        "good, take "
+                        "the folder over with: {}",
+                        text_of(folder_, "node"), command)
+                  : trf("To read it in place on this node, run: {}", command))
           << '\n';
     } else if (!options_.at && !is_configured()) {
       out << trf("To read it instead of {}, run: {}", printable(root_),
@@ -279,6 +286,17 @@ class FolderRestore {
   bool is_known_to_node() const {
     return restorable_.as_object().contains("restores") && !options_.dry_run &&
            (reads_it_ || (is_whole_folder() && !core::json_flag(folder_, "local")));
+  }
+
+  /// A node without folders would otherwise get the cluster's only one, at its owner's path.
+  core::Result<void> check_not_a_friends() const {
+    if (!options_.to.empty() || core::json_flag(folder_, "local") || !is_known_to_node()) return {};
+    KADENZA_TRY(const auto plan, ask_node(options_.data, "restore.plan", {{"folder", options_.folder}}));
+    if (core::json_flag(plan, "lost")) return {};
+    return core::fail(
+        core::Errc::kNotFound,
+        trf("This node has no folder to restore. The node {} reads {}; to copy that, run: {}",
+            text_of(folder_, "node"), printable(root_), restore_command(options_.folder) + " --to FOLDER"));
   }
 
   /// Any member can write a folder's path and options, so the operator sees them before the node reads it.

@@ -204,7 +204,7 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
       std::ranges::all_of(list_of(folder, "causes"), is_harmless)) {
     console.out << "  "
                 << trf("This node also stores {} of these files. “kadenza folder scan --release-copies” "
-                       "frees what the cluster does not need.",
+                       "frees those that neither a friend's backup nor the trash needs.",
                        size_at(folder, "/duplicate_bytes"))
                 << '\n';
     if (!list_of(folder, "causes").empty())

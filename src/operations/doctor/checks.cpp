@@ -406,11 +406,12 @@ void check_paths(const NodeFacts& facts, Check check) {
   };
   if (std::ranges::any_of(cluster.network.members, should_respond) &&
       std::ranges::none_of(cluster.network.members, responds)) {
-    check.warn(
-        core::message("no_member_responds",
-                      "No other member responds, so check this node's own connection first. If the member "
-                      "that invited this node has been removed, the others may refuse it: stop it, delete "
-                      "“membership” in its data folder, and start it with a new token (--join)."));
+    check.warn(core::message(
+        "no_member_responds",
+        "No other member responds. Unless they are all off, check this node's own connection. If the "
+        "members that it knows, or the one that invited it, have been removed or replaced, the others may "
+        "refuse it: stop it, delete "
+        "“membership” in its data folder, and start it with a new token (--join)."));
   }
   for (const auto& member : cluster.network.members) {
     if (member.self) continue;

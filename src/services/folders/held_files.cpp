@@ -68,8 +68,8 @@ Task<Result<std::size_t>> hold_all_lists(const Context& context) {
       absent += held ? 0 : 1;
     }
     if (absent > 0 && folder.node != context.node) {
-      core::log::info("{} files of library folder {} have no hold yet, and no copy on this node", absent,
-                      folder.id);
+      core::log::debug("{} files of library folder {} have no hold yet, and no copy on this node", absent,
+                       folder.id);
     }
   }
   co_return folders.size();
