@@ -449,4 +449,5 @@ def test_a_friends_folder_is_neither_restored_unasked_nor_offered_while_its_node
     back_up(ana, album("Tides", 0))
     assert "no folder to restore" in folder(ben, "restore", expect=1)["error"]["detail"]
     world.stop(ana)
-    assert "Only if that machine is gone for good" in said(ben, "folder", "restore", ana.disk.id, "--to", tmp_path / "Copy")
+    advice = said(ben, "folder", "restore", ana.disk.id, "--to", tmp_path / "Copy")
+    assert "Only if that machine is gone for good" in advice
