@@ -72,7 +72,8 @@ def test_a_restore_needs_neither_hard_links_nor_rename_flags(new_node, nas, tmp_
 
 
 @pytest.mark.parametrize("failure", ["die", "hang"])
-def test_a_node_starts_and_stops_beside_a_failed_mount_which_comes_back_by_itself(new_node, nas, failure):
+def test_a_node_starts_and_stops_beside_a_failed_mount_which_comes_back_by_itself(new_node, nas, failure, monkeypatch):
+    monkeypatch.setenv("LSAN_OPTIONS", "detect_leaks=0")  # at exit, the leak check would wait for a hung thread
     (path,) = write_album(nas.source, "One", 0, 1)
     getattr(nas, failure)()
     node = new_node("--folder", nas.path)

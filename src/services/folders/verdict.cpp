@@ -45,7 +45,7 @@ std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const F
   const bool fits_without_old_tags = coverage.fits(old_tags.expendable_bytes, old_tags.bytes);
   const bool fits = coverage.fits() ||
                     (old_tags.dropping && (fits_without_old_tags || coverage.unchanged_for < kFreeingTime));
-  const bool stalled = coverage.unchanged_for >
+  const bool stalled = std::chrono::floor<std::chrono::seconds>(coverage.unchanged_for) >
                        kStallTime + std::chrono::seconds(coverage.largest_left / kSlowTransferBytesPerSecond);
   // An offline node may have the files already, or the space for them.
   if (!offline.empty() && (online.empty() || !fits || stalled)) {
