@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Library folders on other file systems, on mounts that fail, and of other users."""
 import contextlib
+import glob
 import os
 import shutil
 import subprocess
@@ -25,6 +26,10 @@ def nas(tmp_path):
 
 def listed(node):
     return folder(node, "list")["folders"][0]
+
+
+def has_open_files(node, root):
+    return any(os.path.realpath(link).startswith(f"{root}/") for link in glob.glob(f"/proc/{node.process.pid}/fd/*"))
 
 
 def warnings(scanned):
@@ -79,6 +84,8 @@ def test_a_node_starts_and_stops_beside_a_failed_mount_which_comes_back_by_itsel
     node = new_node("--folder", nas.path)
     for restart in (False, True):
         if restart:
+            # No process can exit while the kernel waits for a hung FUSE server to close its file.
+            wait_until(lambda: not has_open_files(node, nas.path), "the song's file is closed")
             getattr(nas, failure)()
             for _ in range(2):
                 assert node.stop() == 0
