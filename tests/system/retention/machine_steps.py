@@ -29,14 +29,14 @@ def before_data_is_lost(run, node):
         elsewhere = stored.union(*(run.model.folders[other.name].present.values() for other in run.world.others(node)))
         return [claim for claim in run.claims() if claim.file not in elsewhere
                 and not (claim.folder == node.name and claim.file in present)
-                and (claim.folder or run.model.unsatisfied([claim], stored))]
+                and (claim.folder or run.model.unsatisfied([claim], stored | (elsewhere & played)))]
 
     def is_held(claim):
         if claim.song:
             return claim.end == math.inf
         return claim.until == math.inf or (claim.folder in run.upgraded and run.model.is_original(claim))
 
-    run.look(node)
+    played = {files[0] for files in run.look(node).values()}
     if any(map(is_held, only_here())):
         run.world.shorten_grace()  # repair replaces an unreadable file of a folder only after it
     wait_for_none(lambda: list(filter(is_held, only_here())), "every file has a second copy")
