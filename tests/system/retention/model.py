@@ -349,6 +349,9 @@ class Model:
         if file.audio and self.has_holds:
             claim.audio_until = math.inf
             self._end_audio(file, 0, lambda earlier: earlier.folder == name and earlier.until != math.inf)
+            for earlier in self.claims:
+                if earlier.folder == name and earlier.until != math.inf and file.completes(earlier.file):
+                    earlier.audio_until = min(earlier.audio_until, self.day)
 
     def retags_proved(self, name, path):
         """Nothing keeps the versions with the audio of the backed-up one, or a companion's, beyond their 30 days.

@@ -64,6 +64,11 @@ class File:
     def sounds_like(self, other):
         return self.audio is not None and self.audio == other.audio
 
+    def completes(self, other):
+        """Whether `other` is a truncated FLAC whose MD5 this file's audio matches."""
+        return (other.damage == "-cut" and not self.damage and self.is_version_of(other) and self.extension == "flac"
+                and self.recording != "nomd5")
+
     def is_retag_of(self, other):
         """For a companion, an edit."""
         return self != other and self.is_version_of(other) and self.damage == other.damage
