@@ -167,6 +167,19 @@ def test_a_copy_in_a_folder_that_is_named_like_an_edition_adds_nothing(empty, tm
     assert empty.cli_json("upload", tmp_path)["added"] == 1
 
 
+def test_a_copy_of_an_album_with_repeated_track_numbers_adds_nothing_in_any_order(empty, tmp_path):
+    titles = sorted([*TIDES, "Neap"])
+    files = [recording(tmp_path / f"first/{title}.flac", title, tracknumber=index // 2 + 1)
+             for index, title in enumerate(titles)]
+    assert empty.cli_json("upload", tmp_path / "first")["added"] == 4
+    for name, order in (("forwards", files), ("backwards", files[::-1])):
+        (tmp_path / name).mkdir()
+        for letter, path in zip("abcd", order):
+            retag(shutil.copy(path, tmp_path / name / f"{letter}.flac"), genre=name)
+        assert upload_as_predicted(empty, tmp_path / name)["added"] == 0
+    assert [sorted(tracks) for tracks in track_lists(empty)] == [titles]
+
+
 def test_the_folders_that_the_second_release_uploaded_keep_their_songs(new_node, second_released_binary, tmp_path):
     release(tmp_path / "Tides/Vol. 1", TIDES[:2], "flac", genre="Rock, Pop")
     release(tmp_path / "Tides/Vol. 2", ["Ebb", "Slack"], "flac", seconds=6)

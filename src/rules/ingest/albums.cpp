@@ -402,6 +402,11 @@ void Release::add(const core::Tags& tags, AudioTraits audio, std::optional<core:
     tracks.try_emplace(position_of(tags), Track{loose_name(tags.title), tags.year, std::move(audio), song});
 }
 
+bool Release::has_track(const core::Tags& tags) const {
+  const auto found = tracks.find(position_of(tags));
+  return found != tracks.end() && found->second.title == loose_name(tags.title);
+}
+
 std::vector<std::string> possible_qualifiers(const Release& release) {
   std::vector<std::string> qualifiers;
   if (release.year > 0) qualifiers.push_back(std::to_string(release.year));

@@ -44,6 +44,8 @@ struct Release {
 
   /// Of two songs at one position, the first counts.
   void add(const core::Tags& tags, AudioTraits audio, std::optional<core::SongId> song = std::nullopt);
+  /// Whether the track at the position of `tags` has their title.
+  bool has_track(const core::Tags& tags) const;
 };
 
 /// The qualifiers that `release` may get, the preferred one first. After them come the numbered ones.

@@ -189,6 +189,10 @@ Release stored_release(const std::vector<core::Song>& songs, PlannedAlbum& album
     album.release.songs.insert(song->id);
     if (!file->known_song) file->known_song = song->id;
   }
+  // Where track numbers repeat, a file must be compared with the song that has its title.
+  for (const core::Song& song : songs) {
+    if (album.release.has_track(song.tags)) add(song, song.tags);
+  }
   for (const core::Song& song : songs) add(song, song.tags);
   return release;
 }
