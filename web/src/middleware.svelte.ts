@@ -5,6 +5,7 @@ import type { FromWorker, ToWorker } from './worker/messages';
 
 /** How long the first start of the worker may take before the page says that it is missing. */
 const patienceMs = 10_000;
+const longestRetryMs = 600_000;
 /** Firefox stops a worker 30 s after its last event, even while it streams a response. */
 const keepAliveMs = 10_000;
 const replyTimeoutMs = 5_000;
@@ -25,11 +26,17 @@ class Middleware {
     container.addEventListener('message', (event) => this.#receive(event.data as FromWorker));
     container.addEventListener('controllerchange', () => (this.missing = false));
     setInterval(() => this.#send({ type: 'keep-alive' }), keepAliveMs);
+    this.#register(container, patienceMs);
+  }
+
+  /** Retries with backoff until the page has a worker. One failed request aborts its installation. */
+  #register(container: ServiceWorkerContainer, retryMs: number): void {
     const look = () => (this.missing = container.controller === null);
     // A browser may forbid workers, or not trust the certificate.
     container.register('sw.js', { updateViaCache: 'none' }).then(() => setTimeout(look, patienceMs), look);
     // A page that was loading while the worker activated, or that was force-reloaded, is not controlled by it.
     void container.ready.then(({ active }) => container.controller ?? active?.postMessage({ type: 'claim' } satisfies ToWorker));
+    setTimeout(() => container.controller ?? this.#register(container, Math.min(2 * retryMs, longestRetryMs)), retryMs);
   }
 
   /** The nodes to send uploads to, best first; these do not pass through the worker. */

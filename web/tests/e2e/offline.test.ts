@@ -110,3 +110,15 @@ it('follows a downloaded playlist without opening it, and has an offline switch'
   await button('Go online').click();
   await expect.poll(titles).toContain('Streamed');
 });
+
+it('installs the service worker without a reload after a request of the first attempt failed', async () => {
+  const { context, page: fresh } = await visitor(browser, phone);
+  const before = swallowed.length;
+  swallows = (path) => path === '/index.html'; // only the worker requests it by this name
+  await fresh.goto(url);
+  await expect.poll(() => swallowed.length).toBeGreaterThan(before);
+  swallows = () => false;
+  swallowed.pop()!.writeHead(502).end();
+  await expect.poll(() => fresh.evaluate(() => navigator.serviceWorker.controller !== null)).toBe(true);
+  await context.close();
+});
