@@ -17,7 +17,8 @@ else()
     simulation_test(sample ${scenario} kadenza-sim library --seed 1 --scenario ${scenario})
   endforeach()
   # 70: the last playable version of a song outlives its hold. 232: only a laptop has an intact copy.
-  foreach(seed 70 232)
+  # 365: an upload loses its id after a replica stored it. 842: a leased file is overwritten in its folder.
+  foreach(seed 70 232 365 842)
     simulation_test(sample seed_${seed} kadenza-sim library --seed ${seed})
   endforeach()
   simulation_test(sample same_twice ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)
