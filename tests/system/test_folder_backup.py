@@ -37,6 +37,11 @@ def wait_backed_up(node):
     wait_until(lambda: status(node)["verdict"] == "backed_up", "the folder is backed up", 180)
 
 
+def wait_check_passes(node):
+    """Files that were just written are read again soon, and the backup is in progress meanwhile."""
+    wait_until(lambda: node.cli("folder", "status", "--check", "--data", node.data).returncode == 0, "the check passes")
+
+
 def gauge(node, name):
     (line,) = (line for line in node.get("/metrics").text.splitlines() if line.startswith(f"kadenza_folder_{name}{{"))
     return float(line.split()[-1])
@@ -82,7 +87,7 @@ def test_either_of_two_overlapping_collections_comes_back_whole(new_node, tmp_pa
         collection.retag(path, album="Retagged")
     for node in nodes:
         wait_backed_up(node)
-        folder(node, "status", "--check")
+        wait_check_passes(node)
 
     nodes[dead].kill()
     lost = roots[dead].rename(tmp_path / "lost")
@@ -122,7 +127,7 @@ def test_damage_is_repaired_or_accepted_and_a_restore_goes_back(new_node, tmp_pa
     assert (rotten.stat().st_mode, rotten.stat().st_mtime_ns) == (times.st_mode, times.st_mtime_ns)
     assert folder(ana, "accept", cut)["accepted"] == 1
     wait_backed_up(ana)
-    folder(ana, "status", "--check")
+    wait_check_passes(ana)
 
     ana.kill()
     folder(ben, "restore", music, "--at", f"@{then}", "--to", tmp_path / "then")

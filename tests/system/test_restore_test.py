@@ -11,7 +11,7 @@ from cluster import base32
 from kadenza import assert_problem, wait_until
 from retention.world import control, trash, wait_for_none
 from test_account import as_user, log_in
-from test_folder_backup import causes, said, wait_backed_up
+from test_folder_backup import causes, said, wait_backed_up, wait_check_passes
 from test_folders import folder
 from test_holds import album, back_up, scan
 from test_transfers import flip_a_bit
@@ -34,7 +34,7 @@ def verify(node):
 
 def wait_passes(node):
     wait_for_none(lambda: "test passed" not in (text := said(node, "folder", "verify")) and text, "the test passes")
-    folder(node, "status", "--check")
+    wait_check_passes(node)
 
 
 def test_it_tells_a_whole_backup_from_one_in_progress_and_from_none(world):

@@ -18,7 +18,7 @@ from fixtures import collection, mp3
 from kadenza import wait_until
 from mutagen import flac, id3, mp4
 from PIL import Image
-from test_folder_backup import add, causes, said, status, wait_backed_up
+from test_folder_backup import add, causes, said, status, wait_backed_up, wait_check_passes
 from test_folders import folder, tree, wait_song, write_album
 
 CHATTER = 150_000  # rows, file lists and comparisons during one step
@@ -269,7 +269,7 @@ def test_a_pause_stops_only_the_backup(pair, tmp_path):
     wait_backed_up(ana)
     since = uplink(ana, "pause")
     uplink(ben, "pause")
-    folder(ana, "status", "--check")
+    wait_check_passes(ana)
     for node in pair:
         node.stop()
     flip_a_bit(ben.blobs()[digest(first)])
