@@ -478,6 +478,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
       .first_admin = first_admin,
       .on_held = [this] { folders_held = true; }};
   if (music) context.check_caught_up = [this] { return music->check_caught_up(); };
+  context.check_writable = [this] { return check_writable(); };
   context.deferred_files = deferred_files;
   if (cluster) context.members = [this] { return distributed::member_names(*cluster->document().view()); };
   context.scrub_passes = [this] { return library->scrub().status().passes; };

@@ -4,6 +4,7 @@ import base64
 import hashlib
 import os
 import pty
+import re
 import shutil
 import subprocess
 
@@ -136,6 +137,41 @@ def test_erasing_a_file_leaves_another_encoding_of_its_song_in_the_trash(new_nod
     assert folder(ana, "erase", lossy, "--yes")["erased"] == 1
     wait_until(lambda: not stores(ben, erased), "the erased file is deleted", 120)
     assert stores(ben, kept)
+
+
+def test_erasing_a_renamed_document_says_how_to_delete_its_older_versions(new_node, tmp_path):
+    music = tmp_path / "Music"
+    scan = write_album(music, "One", 0, 1)[0].with_name("scan.pdf")
+    ana, ben = back_up(new_node, music)
+
+    def save(path, content):
+        path.write_bytes(content)
+        wait_until(lambda: stores(ben, content), "this version is backed up", 120)
+
+    def rename(path, name):
+        renamed = path.rename(path.with_name(name))
+        wait_until(lambda: f"Ana/One/{name}" in files(ana), "the rename is found")
+        return renamed
+
+    older = [b"visa", b"visa, filled in"]
+    for content in older:
+        save(scan, content)
+    draft = rename(scan, "draft.pdf")
+    save(draft, b"visa, signed")
+    save(scan, b"booklet")
+    save(scan, b"booklet, both pages")
+    erased = ana.cli("folder", "erase", rename(draft, "visa.pdf"), "--yes", "--data", ana.data)
+    assert erased.returncode == 0 and str(scan) in erased.stdout and str(draft) in erased.stdout, erased
+    wait_until(lambda: not stores(ben, b"visa, signed"), "the erased file is deleted", 120)
+    assert all(stores(ben, content) for content in older)
+
+    advice = re.findall(r"run: kadenza (.*)", erased.stdout)
+    assert len(advice) == 2
+    for command in advice:
+        emptied = ana.cli(*command.split(), "--yes")
+        assert emptied.returncode == 0, emptied
+    wait_until(lambda: not any(stores(node, one) for node in (ana, ben) for one in older), "they are deleted", 120)
+    assert stores(ben, b"booklet") and stores(ben, b"booklet, both pages")
 
 
 def test_a_whole_restore_has_a_vanished_duplicate_but_no_former_name(new_node, tmp_path):

@@ -398,6 +398,7 @@ def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_nod
         return folder(ana, "remove", music, "--forget", expect=1)["error"]["detail"]
 
     wait_until(lambda: "node0 now reads" in refusal(), "the old node knows of the new one")
+    assert "has taken this folder over" in folder(ana, "erase", music / "Ana", "--yes", expect=1)["error"]["detail"]
     folder(ana, "remove", music)
     assert "node0" in folder(ana, "prune", listed["id"], "--all", expect=1)["error"]["detail"]
 

@@ -447,7 +447,9 @@ def test_a_node_without_replicas_returns_after_all_others_were_replaced(world):
 def test_a_friends_folder_is_neither_restored_unasked_nor_offered_while_its_node_is_off(world, tmp_path):
     ana, ben = world.join(), world.join()
     back_up(ana, album("Tides", 0))
-    assert "no folder to restore" in folder(ben, "restore", expect=1)["error"]["detail"]
+    for options in ([], ["--dry-run"], ["--skip-deleted"], ["--at", "2020-01-01"]):
+        assert "no folder to restore" in folder(ben, "restore", *options, expect=1)["error"]["detail"]
     world.stop(ana)
     advice = said(ben, "folder", "restore", ana.disk.id, "--to", tmp_path / "Copy")
     assert "Only if that machine is gone for good" in advice
+    assert "is only offline" in ben.cli("folder", "restore", "--yes", "--data", ben.data).stderr

@@ -232,8 +232,7 @@ class FolderRestore {
           is_taken ? restore_command(options_.folder) + " --yes" : add_command_for(options_, report);
       out << (plan && core::json_flag(*plan, "offline")
                   ? trf("The node {} is offline, and keeps its folder. Only if that machine is gone for "
-                        "good, take "
-                        "the folder over with: {}",
+                        "good, take the folder over with: {}",
                         text_of(folder_, "node"), command)
                   : trf("To read it in place on this node, run: {}", command))
           << '\n';
@@ -290,7 +289,9 @@ class FolderRestore {
 
   /// A node without folders would otherwise get the cluster's only one, at its owner's path.
   core::Result<void> check_not_a_friends() const {
-    if (!options_.to.empty() || core::json_flag(folder_, "local") || !is_known_to_node()) return {};
+    if (!options_.to.empty() || core::json_flag(folder_, "local") ||
+        !restorable_.as_object().contains("restores"))
+      return {};
     KADENZA_TRY(const auto plan, ask_node(options_.data, "restore.plan", {{"folder", options_.folder}}));
     if (core::json_flag(plan, "lost")) return {};
     return core::fail(
@@ -324,6 +325,11 @@ class FolderRestore {
                  "that was your machine, and it is gone for good.",
                  printable(to_), text_of(folder_, "node"))
           << '\n';
+    } else if (core::json_flag(plan, "offline")) {
+      console_.err << trf("Warning: the node {} is only offline, and would stop backing this folder up. Go "
+                          "on only if that was your machine, and it is gone for good.",
+                          text_of(folder_, "node"))
+                   << '\n';
     }
     reads_it_ =
         (options_.confirmed && !(displaces && may_ask)) ||

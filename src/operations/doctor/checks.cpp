@@ -410,8 +410,8 @@ void check_paths(const NodeFacts& facts, Check check) {
         "no_member_responds",
         "No other member responds. Unless they are all off, check this node's own connection. If the "
         "members that it knows, or the one that invited it, have been removed or replaced, the others may "
-        "refuse it: stop it, delete "
-        "“membership” in its data folder, and start it with a new token (--join)."));
+        "refuse it: stop it, delete “membership” in its data folder, and start it with a new token "
+        "(--join)."));
   }
   for (const auto& member : cluster.network.members) {
     if (member.self) continue;

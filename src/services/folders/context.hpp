@@ -56,6 +56,8 @@ struct Context {
   std::function<core::Task<core::Result<void>>()> check_caught_up = []() -> core::Task<core::Result<void>> {
     co_return core::Result<void>();
   };
+  /// Fails on a node that was removed from its cluster. Never blocks.
+  std::function<core::Result<void>()> check_writable = [] { return core::Result<void>(); };
   /// The names of the cluster's members.
   std::function<std::map<core::NodeId, std::string>()> members = [] {
     return std::map<core::NodeId, std::string>();

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -65,15 +65,49 @@ Task<Result<void>> announce_erased(const Context& context, const std::set<core::
   co_return co_await file_lists::write_fields(context.documents, name, std::move(fields), context.deadline());
 }
 
+/// An earlier version that may be another file's.
+struct OtherVersion {
+  std::string path;
+  library::FileSong file;
+  core::WallTime until;
+  bool earlier_name = false;  ///< of a file that is being erased
+};
+
+/// Adds what a path had before one of `files`, and so on through that content's paths. `versions` are newest
+/// first.
+std::set<core::Digest> with_predecessors(std::set<core::Digest> files,
+                                         const std::vector<OtherVersion>& versions) {
+  for (std::size_t before = 0; before != files.size();) {
+    before = files.size();
+    PathSet paths;
+    for (const OtherVersion& version : versions) {
+      if (files.contains(version.file.audio)) paths.insert(version.path);
+      if (paths.contains(version.path)) files.insert(version.file.audio);
+    }
+  }
+  return files;
+}
+
+/// The audio of an entry without its tags; zero if unknown.
+core::Digest stream_of(const KnownFile& file) {
+  return file.songs.empty() ? core::Digest{} : file.songs.front().stream;
+}
+
+/// Overwriting a file is no consent to lose its audio, and neither is erasing the file that overwrote it. So
+/// of the recordings that a path has had, only its last one is deleted, with any tags. The others are left in
+/// the trash and named. That rule needs only the history, so it also holds when an erasure is repeated.
 class Erasure {
  public:
   Erasure(FolderState& folder, PruneRequest request) : folder_(folder), request_(std::move(request)) {}
 
   Task<Result<Erased>> run() {
+    KADENZA_CO_TRY_VOID(co_await find_last_contents());
     KADENZA_CO_TRY_VOID(co_await find_versions());
     name_other_paths();
+    KADENZA_CO_TRY_VOID(co_await spare_ambiguous_versions());
     KADENZA_CO_TRY_VOID(co_await spare_last_backups());
     if (!request_.dry_run) KADENZA_CO_TRY_VOID(co_await prune());
+    for (const auto& entry : overwritten_) KADENZA_CO_TRY_VOID(co_await leave_in_trash(entry.second));
     KADENZA_CO_TRY(folders_, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
     for (const core::Digest& file : files_) {
       KADENZA_CO_TRY(const auto rows, co_await context_.referenced_songs.rows_with(file));
@@ -85,7 +119,7 @@ class Erasure {
     KADENZA_CO_TRY_VOID(co_await announce_erased(context_, files_));
     if (!result_.complete) co_return result_;  // the next try finds the file by its versions
     file_lists::VersionFilter erased = [this](const std::string& path, const KnownFile& file) {
-      return is_target(path) || is_earlier_name(file) || is_from_before_rename(path, file);
+      return is_target(path) || is_earlier_name(file);
     };
     KADENZA_CO_TRY(result_.complete,
                    co_await file_lists::drop_versions(context_.documents, request_.folder, std::move(erased),
@@ -100,22 +134,15 @@ class Erasure {
   /// Another encoding of the song is a different file, and keeps its time in the trash.
   bool is_earlier_name(const KnownFile& version) const {
     const auto held = held_file(version);
-    if (!held || !ids_.contains(held->id)) return false;
+    const auto left = held ? left_target_.find(held->id) : left_target_.end();
+    if (left == left_target_.end() || version.until > left->second) return false;
     const bool same_audio = files_.contains(held->audio) ||
                             (!version.songs.empty() && streams_.contains(version.songs.front().stream));
     return same_audio && std::ranges::all_of(folder_.list->known().paths_of(held->id),
                                              [this](const auto& path) { return is_target(path); });
   }
 
-  /// A file without songs has only its bytes to be known by, so its earlier contents are found by their path.
-  bool is_from_before_rename(const std::string& path, const KnownFile& version) const {
-    const auto renamed = renamed_.find(path);
-    return renamed != renamed_.end() && !is_recording(path, version) && version.until != core::WallTime() &&
-           version.until <= renamed->second;
-  }
-
-  void take(const KnownFile& file) {
-    if (file.since != core::WallTime()) arrivals_.emplace(file.hash, file.since);
+  void note_audio(const KnownFile& file) {
     for (const std::string& path : retagged_copies(folder_.list->known(), file)) {
       if (!is_target(path)) copies_[path].insert(hold_id(folder_, *held_file(file)));
     }
@@ -123,7 +150,21 @@ class Erasure {
       streams_.insert(song.stream);
       if (is_cue_image(file)) tracks_.insert(*files_.insert(song.file).first);
     }
+  }
+
+  /// A suspect entry has two files: the good copy, which the entry describes, and the one on disk.
+  void take(std::string_view path, const KnownFile& file) {
+    const auto described = held_file(file);
+    const bool is_document = !is_recording(path, file);
+    const bool has_last_audio = !described || is_document || last_contents_.contains(described->audio) ||
+                                last_contents_.contains(stream_of(file));
+    if (has_last_audio) note_audio(file);
     for (const library::FileSong& held : holds_of(file)) {
+      if (!is_document && !last_contents_.contains(held.audio) &&
+          !(has_last_audio && described && held.audio == described->audio)) {
+        overwritten_.emplace(held.audio, OtherVersion{std::string(path), held, file.until});
+        continue;
+      }
       ids_.insert(held.id);
       if (!files_.insert(held.audio).second) continue;
       ++result_.files;
@@ -131,25 +172,52 @@ class Erasure {
     }
   }
 
+  Task<Result<void>> visit_history(const file_lists::FileVisitor& visit) {
+    KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_versions(
+                                            context_.documents, request_.folder, visit, context_.deadline()));
+    if (!complete) co_return incomplete_list();
+    co_return Result<void>();
+  }
+
+  Task<Result<void>> find_last_contents() {
+    std::map<std::string, KnownFile> last;
+    const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& version) {
+      if (!is_target(path) || is_displaced(path)) return;
+      if (KnownFile& latest = last[path]; version.until >= latest.until) latest = version;
+    };
+    KADENZA_CO_TRY_VOID(co_await visit_history(note));
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (is_target(path) && !is_displaced(path)) last[path] = file;
+    }
+    for (const auto& [path, file] : last) {
+      if (file.suspect && file.suspect->has_good_copy) {
+        last_contents_.insert(file.suspect->hash);
+      } else if (const auto held = held_file(file)) {
+        last_contents_.insert({held->audio, stream_of(file)});
+      }
+    }
+    last_contents_.erase(core::Digest{});
+    co_return Result<void>();
+  }
+
   Task<Result<void>> find_versions() {
     bool found = false;
     const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
       found = found || is_target(path);
-      // One scan found these bytes gone from here, and at a path that is being erased.
-      if (!is_target(path) && file.hash != core::Digest{} && !is_recording(path, file) &&
-          arrivals_.contains({file.hash, file.until}))
-        renamed_[path] = std::max(renamed_[path], file.until);
-      if (is_target(path) || is_earlier_name(file) || is_from_before_rename(path, file)) take(file);
+      if (is_target(path) || is_earlier_name(file)) take(path_of_key(path), file);
+      if (const auto held = held_file(file); held && is_target(path))
+        left_target_[held->id] = std::max(left_target_[held->id], file.until);
     };
-    for (const auto& [path, file] : folder_.list->known().files()) note(path, file);
-    // Each pass finds the earlier names of what the one before found.
-    const auto known = [this] { return files_.size() + arrivals_.size() + renamed_.size(); };
-    for (std::optional<std::size_t> before; std::exchange(before, known()) != known();) {
-      KADENZA_CO_TRY(const bool complete,
-                     co_await file_lists::visit_versions(context_.documents, request_.folder, note,
-                                                         context_.deadline()));
-      if (!complete) co_return incomplete_list();
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (!is_original(path)) note(path, file);
     }
+    listed_ = files_;
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (is_original(path)) note(path, file);
+    }
+    for (const core::SongId& id : ids_) left_target_[id] = core::WallTime::max();
+    // The second pass finds the earlier names of what the first one found.
+    for (int pass = 0; pass < 2; ++pass) KADENZA_CO_TRY_VOID(co_await visit_history(note));
     if (found) co_return Result<void>();
     co_return core::fail(core::Errc::kNotFound,
                          core::message("folder_erase_not_listed",
@@ -172,9 +240,18 @@ class Erasure {
       if (is_target(path) || !has_hold(path)) continue;
       const auto shown = display_path(folder_.absolute(std::string(path_of_key(path))));
       for (const library::FileSong& held : holds_of(file)) {
+        if (overwritten_.contains(held.audio) || files_.contains(held.audio))
+          needed_.insert(hold_id(folder_, held));
         if (!files_.contains(held.audio)) continue;
-        needed_.insert(hold_id(folder_, held));
-        name(core::message("folder_erase_other_path", "{} has the same content. Erase it too.", shown));
+        if (is_original(path)) {
+          name(core::message("folder_erase_other_original",
+                             "An earlier version of {} has the same content. “kadenza folder accept” on that "
+                             "file moves its earlier versions to the trash.",
+                             shown));
+          continue;
+        }
+        name(core::message("folder_erase_other_path",
+                           "{} has the same content, and keeps its backup unless you erase it too.", shown));
       }
       if (file.songs.empty() || !is_within(path, nearby)) continue;
       for (const std::string& hash : plain) {
@@ -183,6 +260,74 @@ class Erasure {
                            "The song of {} keeps a copy of its first cover until the song is erased.",
                            shown));
       }
+    }
+  }
+
+  /// The history cannot tell a rename from a copy or a reused name. So two kinds of earlier versions stay in
+  /// the trash, and are named for the owner to decide: those that another file has had too, and the older
+  /// contents of a document's earlier paths.
+  Task<Result<void>> spare_ambiguous_versions() {
+    std::vector<OtherVersion> others;
+    const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& version) {
+      const auto held = held_file(version);
+      if (!held || is_target(path)) return;
+      const bool earlier_name = is_earlier_name(version);
+      if (!is_recording(path, version) || (files_.contains(held->audio) && !earlier_name))
+        others.push_back({path, *held, version.until, earlier_name});
+    };
+    KADENZA_CO_TRY_VOID(co_await visit_history(note));
+    // Newest first, since the trash lists a file under its last path.
+    std::ranges::sort(others, std::greater(), &OtherVersion::until);
+    auto related = with_predecessors(files_, others);
+    spare_shared(others);
+    for (const OtherVersion& other : others) {
+      if (files_.contains(other.file.audio) || related.erase(other.file.audio) == 0) continue;
+      KADENZA_CO_TRY(const auto rows, co_await context_.referenced_songs.rows_with(other.file.audio));
+      const auto hold = std::ranges::find(rows, hold_id(folder_, other.file), &core::Song::id);
+      if (hold == rows.end() || hold->missing || core::is_expired(*hold)) continue;
+      if (core::release_of(*hold)) name_older_version(other.path, hold->id.text());
+    }
+    co_return Result<void>();
+  }
+
+  void name_older_version(const std::string& path, const std::string& trash_ids) {
+    name(core::message("folder_erase_older_version",
+                       "An earlier version of {} stays in the trash, since it may belong to another file. To "
+                       "delete it too, run: kadenza trash empty {}",
+                       display_path(folder_.absolute(path)), trash_ids));
+  }
+
+  Task<Result<void>> release(library::FileSong file) {
+    if (request_.dry_run) co_return Result<void>();
+    const core::Release pruned{.cause = core::Release::Cause::kPruned,
+                               .host = context_.node,
+                               .proof = core::Release::Proof::kAccepted};
+    co_return co_await context_.referenced_songs.release(request_.folder, file, pruned);
+  }
+
+  Task<Result<void>> leave_in_trash(const OtherVersion& version) {
+    const auto id = hold_id(folder_, version.file);
+    if (needed_.contains(id) || files_.contains(version.file.audio)) co_return Result<void>();
+    KADENZA_CO_TRY(const auto rows, co_await context_.referenced_songs.rows_with(version.file.audio));
+    const auto hold = std::ranges::find(rows, id, &core::Song::id);
+    if (hold == rows.end() || hold->missing || core::is_expired(*hold)) co_return Result<void>();
+    if (!core::release_of(*hold)) KADENZA_CO_TRY_VOID(co_await release(version.file));
+    // The song of a suspect file has played this version.
+    const auto song = std::ranges::find(rows, version.file.id, &core::Song::id);
+    const bool with_song = song != rows.end() && song->removed && !core::is_expired(*song);
+    name_older_version(version.path, with_song ? id.text() + ' ' + song->id.text() : id.text());
+    co_return Result<void>();
+  }
+
+  void spare_shared(const std::vector<OtherVersion>& newest_first) {
+    PathSet continued;  // by a version that stays
+    for (const OtherVersion& other : newest_first) {
+      if (!files_.contains(other.file.audio)) continued.insert(other.path);
+      const bool remains = !other.earlier_name || continued.contains(other.path) ||
+                           folder_.list->known().find(other.path) != nullptr;
+      if (!remains || listed_.contains(other.file.audio) || files_.erase(other.file.audio) == 0) continue;
+      --result_.files;
+      result_.bytes -= other.file.size;
     }
   }
 
@@ -233,11 +378,7 @@ class Erasure {
     if (hold && hold->folder == request_.folder) {
       doomed_.push_back(row.id);
       const library::FileSong file{hold->song, row.audio, row.size};
-      const core::Release release{.cause = core::Release::Cause::kPruned,
-                                  .host = context_.node,
-                                  .proof = core::Release::Proof::kAccepted};
-      if (!request_.dry_run)
-        co_return co_await context_.referenced_songs.release(request_.folder, file, release);
+      co_return co_await release(file);
     } else if (hold && !hold->folder.empty()) {
       const auto other = std::ranges::find(folders_, hold->folder, &file_lists::ListedFolder::id);
       const auto node =
@@ -260,7 +401,8 @@ class Erasure {
                          "The library keeps it as a cover or lyrics until no song has used it for 30 days."));
     } else if (!request_.dry_run) {
       name(core::message("folder_erase_song",
-                         "The song “{}” ({}) still plays it. Remove the song and empty the trash.",
+                         "The song “{}” ({}) still plays it. Only if nobody should have it, remove the song "
+                         "and empty the trash.",
                          row.tags.title, row.id.text()));
     }
     co_return Result<void>();
@@ -290,13 +432,13 @@ class Erasure {
   std::set<core::Digest> files_, tracks_;  ///< all that are erased, and those that were cut from CUE images
   std::set<core::SongId> ids_;             ///< their FileSong::id
   std::set<core::Digest> streams_;         ///< their audio without tags
-  std::set<std::pair<core::Digest, core::WallTime>>
-      arrivals_;  ///< their hashes, and when each came to a path
-  std::map<std::string, core::WallTime>
-      renamed_;                    ///< earlier paths of files without songs, and when they left
-  std::set<core::SongId> needed_;  ///< the holds that other paths of the folder need
+  std::set<core::Digest> listed_;          ///< the last content of each path in the file list
+  std::set<core::Digest> last_contents_;   ///< of each path, listed or not: the file's hash and its stream
+  std::set<core::SongId> needed_;          ///< the holds that other paths of the folder need
   std::map<std::string, std::set<core::SongId>>
       copies_;  ///< files that stay, and the erased holds with their audio
+  std::map<core::Digest, OtherVersion> overwritten_;    ///< the paths' other recordings
+  std::map<core::SongId, core::WallTime> left_target_;  ///< when each id was last at an erased path
   std::vector<file_lists::ListedFolder> folders_;
   std::vector<core::SongId> doomed_;
   std::set<std::string> named_;

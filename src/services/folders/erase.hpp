@@ -6,7 +6,7 @@
 
 #include "services/folders/prune.hpp"
 
-/// Implements `folder erase`, which permanently deletes a file and all its versions from the backup. The file
+/// Implements `folder erase`, which permanently deletes a file and its versions from the backup. The file
 /// in the library folder is not touched. An erase that could not reach every node reports that and can be
 /// repeated. Runs on the context's strand.
 namespace kadenza::services::folders {

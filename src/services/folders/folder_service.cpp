@@ -30,6 +30,7 @@
 #include "services/folders/hung_paths.hpp"
 #include "services/folders/restore/restored_files.hpp"
 #include "services/folders/restore/restores.hpp"
+#include "services/folders/takeover.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -348,6 +349,12 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
                 "folder add” with its --exclude patterns, or with --exclude '' if it had none."));
       }
       settings = with_exclusions_of(settings, std::move(options.settings));
+    } else {
+      // Another node may have read the folder meanwhile.
+      KADENZA_CO_TRY(const auto options, co_await shared_options(context_, settings.id));
+      PathSet hashes(options.settings.erased_hashes.begin(), options.settings.erased_hashes.end());
+      hashes.insert(settings.erased_hashes.begin(), settings.erased_hashes.end());
+      settings.erased_hashes.assign(hashes.begin(), hashes.end());
     }
     settings.id = found.listed.id;
     settings.owner = found.listed.owner;
@@ -483,6 +490,9 @@ Task<Result<void>> FolderService::give_way(std::string path) {
   if (!absent.empty() || found.local->state().taken_over ||
       std::ranges::any_of((*found.list)->known().files(), is_only_in_backup))
     co_return Result<void>();
+  const auto majority = co_await check_majority_online(context_);
+  KADENZA_CO_TRY(const auto reader, co_await taken_over_by(found.local->state()));
+  if (reader || !majority) co_return Result<void>();
   co_return co_await forget_folder(found);
 }
 
@@ -539,13 +549,15 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
 Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forget) {
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (selector.empty()) co_return unknown_folder(selector);
-  KADENZA_CO_TRY(const auto found, co_await find(selector, true));
+  if (forget) KADENZA_CO_TRY_VOID(context_.check_writable());
+  KADENZA_CO_TRY(auto found, co_await find(selector, true));
   if (!found.local && !forget) {
     co_return core::fail(
         Errc::kNotFound,
         core::message(
             "folder_not_local",
-            "This node does not read {}. To give up its backup and delete its file list, add --forget.",
+            "This node does not read {}. If no other node does (see “kadenza folder list”), you can give up "
+            "its backup and delete its file list with --forget.",
             selector));
   }
   if (const Restore* restore = restores_->find(found.listed.id);
@@ -557,7 +569,11 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
                       "restore {}”. To give it up, first run that with --cancel.",
                       restore->path, found.listed.id));
   }
-  if (!found.local && !found.list->is_complete()) co_return incomplete_list();
+  if (!found.local) {
+    if (!found.list->is_complete()) co_return incomplete_list();
+    KADENZA_CO_TRY(const auto latest, co_await confirmed_reader(context_, found.listed));
+    found.listed = latest;
+  }
   // Friends often use the same path, such as /music in containers.
   const bool is_foreign = !found.local && found.listed.node != context_.node;
   if (is_foreign && selector != found.listed.id) {
@@ -567,17 +583,15 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
                       selector, found.listed.node, found.listed.id));
   }
   if (found.local && forget) {
-    KADENZA_CO_TRY(const auto listed,
-                   co_await file_lists::listed_folders(context_.documents, context_.deadline()));
-    const auto entry = std::ranges::find(listed, found.listed.id, &ListedFolder::id);
-    if (entry != listed.end() &&
-        (entry->node != context_.node || entry->epoch > found.local->state().settings.epoch)) {
+    KADENZA_CO_TRY_VOID(co_await check_majority_online(context_));
+    KADENZA_CO_TRY(const auto reader, co_await taken_over_by(found.local->state()));
+    if (reader) {
       co_return core::fail(
           Errc::kConflict,
           core::message(
               "folder_taken_over",
               "The node {} now reads this folder and needs its file list. Remove it here without --forget.",
-              entry->node));
+              *reader));
     }
   }
   if (found.local) {
@@ -632,6 +646,7 @@ Task<Result<Pruned>> FolderService::remove_songs(std::string selector, bool dry_
         Errc::kInvalidArgument,
         core::message("folder_songs_need_id", "--songs needs the folder's id. See “kadenza folder list”."));
   }
+  KADENZA_CO_TRY_VOID(context_.check_writable());
   KADENZA_CO_TRY_VOID(co_await context_.check_caught_up());
   KADENZA_CO_TRY_VOID(
       co_await check_unused(context_, selector, !select(selector) && restores_->find(selector) == nullptr));
@@ -648,6 +663,7 @@ Task<Result<Pruned>> FolderService::remove_songs(std::string selector, bool dry_
 }
 
 Task<Result<PruneRequest>> FolderService::prune_request(std::string id, std::string owner, bool with_copies) {
+  KADENZA_CO_TRY_VOID(context_.check_writable());
   KADENZA_CO_TRY_VOID(co_await context_.check_caught_up());
   PruneRequest request;
   request.folder = id;
@@ -682,6 +698,7 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::find_local(std::string sele
 }
 
 Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::string path) {
+  KADENZA_CO_TRY_VOID(context_.check_writable());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));
   auto settings = folder->state().settings;
@@ -713,6 +730,7 @@ Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::str
 }
 
 Task<Result<std::uint64_t>> FolderService::accept_changed(std::string selector, PathSet paths) {
+  KADENZA_CO_TRY_VOID(context_.check_writable());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   KADENZA_CO_TRY(const auto folder, co_await find_local(selector));
   std::set<core::Digest> shown;
@@ -741,9 +759,10 @@ Task<Result<Erased>> FolderService::erase(std::string selector, std::string path
   }
   KADENZA_CO_TRY_VOID(context_.library.editor()->trash().check_expiry());
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));
-  if (folder->state().taken_over) co_return std::unexpected(*folder->state().taken_over);
   if (!folder->state().list.is_complete()) co_return incomplete_list();
+  KADENZA_CO_TRY(const auto reader, co_await taken_over_by(folder->state()));
   auto settings = folder->state().settings;
+  if (reader) co_return std::unexpected(takeover_error(settings, *reader));
   KADENZA_CO_TRY(auto request, co_await prune_request(settings.id, settings.owner, true));
   request.within = path;
   request.dry_run = true;
@@ -762,7 +781,11 @@ Task<Result<Erased>> FolderService::erase(std::string selector, std::string path
 
 Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies, bool dry_run) {
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
-  KADENZA_CO_TRY(const auto found, co_await find(selector, true));
+  KADENZA_CO_TRY(auto found, co_await find(selector, true));
+  if (!found.local && with_copies) {
+    KADENZA_CO_TRY(const auto latest, co_await confirmed_reader(context_, found.listed));
+    found.listed = latest;
+  }
   const auto own = std::ranges::find(registry_, found.listed.id, &FolderSettings::id);
   const bool moved_away = !found.local && found.listed.node != context_.node;
   if (restores_->membership_of(found.listed) == Reader::kRemoved) {

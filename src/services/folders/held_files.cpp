@@ -49,6 +49,20 @@ void queue_work(FolderState& folder, const std::string& path, const KnownFile& f
     folder.changed_while_removed[path] = file.songs.front().song;
 }
 
+/// Takes files back out of the trash if another node has forgotten the folder that still lists them.
+Task<Result<void>> keep_forgotten_files(const FolderState& folder, std::vector<library::FileSong> files) {
+  auto& songs = folder.context.referenced_songs;
+  for (const library::FileSong& file : files) {
+    KADENZA_CO_TRY(const auto rows, co_await songs.rows_with(file.audio));
+    const auto hold = std::ranges::find(rows, hold_id(folder, file), &core::Song::id);
+    if (hold == rows.end() || core::is_expired(*hold)) continue;
+    const auto release = core::release_of(*hold);
+    if (release && release->cause == core::Release::Cause::kForgotten)
+      KADENZA_CO_TRY_VOID(co_await songs.keep(folder.settings.id, file));
+  }
+  co_return Result<void>();
+}
+
 /// Returns how many folders there are.
 Task<Result<std::size_t>> hold_all_lists(const Context& context) {
   KADENZA_CO_TRY(const auto folders,
@@ -152,25 +166,33 @@ Task<Result<void>> mark_lost_files(FolderState& folder,
 
 Task<Result<bool>> queue_all_holds(FolderState& folder) {
   const Context& context = folder.context;
-  // If another node has forgotten the folder, its files must not leave the trash while no restore can find
-  // it.
   const auto listed_now =
       co_await file_lists::listed_folders(context.documents, context.clock.now() + kListRetry.first);
   const FolderSettings& settings = folder.settings;
-  if (listed_now &&
-      std::ranges::find(*listed_now, settings.id, &file_lists::ListedFolder::id) == listed_now->end()) {
-    file_lists::ListedFolder own{settings.id, context.node, settings.path, settings.owner, settings.epoch};
-    KADENZA_CO_TRY_VOID(
-        co_await file_lists::list_folder(context.documents, std::move(own), context.deadline()));
+  if (listed_now) {
+    const auto entry = std::ranges::find(*listed_now, settings.id, &file_lists::ListedFolder::id);
+    if (entry == listed_now->end()) {
+      // Another node has forgotten the folder. Its files must not leave the trash while no restore can find
+      // it.
+      file_lists::ListedFolder own{settings.id, context.node, settings.path, settings.owner, settings.epoch};
+      KADENZA_CO_TRY_VOID(
+          co_await file_lists::list_folder(context.documents, std::move(own), context.deadline()));
+    } else if (entry->epoch > settings.epoch) {
+      // No scan has noticed the takeover yet. As the files' source again, this node would not back them up.
+      co_return false;
+    }
   }
   std::set<std::string> images;
   std::multimap<std::string, library::FileSong> deleted;
+  std::vector<library::FileSong> only_in_backup;
   // Stream the saved entries, so that an unchanged folder need not load its list into memory.
   file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
-    if (const auto held = held_file(file); held && file.deleted) deleted.emplace(path_of_key(path), *held);
+    const auto held = held_file(file);
+    if (held && has_hold(path) && (file.deleted || file.suspect)) only_in_backup.push_back(*held);
+    if (held && file.deleted) deleted.emplace(path_of_key(path), *held);
     if (file.deleted) return;
     queue_work(folder, path, file);
-    if (!held_file(file) && !file.songs.empty() && file.gap == KnownFile::Gap::kNone) images.insert(path);
+    if (!held && !file.songs.empty() && file.gap == KnownFile::Gap::kNone) images.insert(path);
   };
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
   KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_files(context.documents, folder.settings.id,
@@ -187,6 +209,7 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
     list_file(folder, path, std::move(image), context.clock.wall_now());
   }
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
+  KADENZA_CO_TRY_VOID(co_await keep_forgotten_files(folder, std::move(only_in_backup)));
   KADENZA_CO_TRY_VOID(co_await mark_lost_files(folder, std::move(deleted)));
   co_return complete;
 }

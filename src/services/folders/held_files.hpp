@@ -39,7 +39,8 @@ bool is_listed_elsewhere(const rules::ingest::KnownFiles& known, const std::stri
 core::Task<core::Result<void>> mark_lost_files(FolderState& folder,
                                                std::multimap<std::string, library::FileSong> deleted);
 
-/// Queues every present file of the saved list. False if parts of the list may be missing.
+/// Queues every present file of the saved list. False if parts of the list may be missing, or if another
+/// node has taken the folder over.
 core::Task<core::Result<bool>> queue_all_holds(FolderState& folder);
 /// Creates one batch of queued holds. The batch leaves the queue even on failure.
 core::Task<core::Result<void>> take_holds(FolderState& folder);

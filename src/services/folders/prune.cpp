@@ -13,6 +13,7 @@
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/takeover.hpp"
 #include "services/folders/walk.hpp"
 #include "services/library/cue_tracks.hpp"
 #include "services/listeners/parallel.hpp"
@@ -108,8 +109,11 @@ core::Task<core::Result<void>> check_unused(const Context& context, std::string 
   KADENZA_CO_TRY_VOID(co_await context.referenced_songs.visit_holds(id, std::move(note)));
   KADENZA_CO_TRY(const auto all, co_await file_lists::listed_folders(context.documents, context.deadline()));
   const auto listed = std::ranges::find(all, id, &file_lists::ListedFolder::id);
-  for (const auto& member : members) {
-    if (listed != all.end() && listed->node == member.second) reader = member.second;
+  if (listed != all.end()) {
+    KADENZA_CO_TRY(const auto latest, co_await confirmed_reader(context, *listed));
+    for (const auto& member : members) {
+      if (latest.node == member.second) reader = member.second;
+    }
   }
   if (reader.empty() || (removed_here && reader == context.node)) co_return core::Result<void>();
   co_return core::fail(

@@ -41,6 +41,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
                                             PruneRequest request);
 
 /// kConflict if the folder is that of a member, this node included, unless it was `removed_here`.
+/// Fails as confirmed_reader() does.
 core::Task<core::Result<void>> check_unused(const Context& context, std::string id, bool removed_here);
 
 /// Releases every hold of the folder. Its songs and its list stay. `own`: this node was the last to read it.

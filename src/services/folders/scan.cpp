@@ -10,7 +10,6 @@
 
 #include "core/blocking.hpp"
 #include "core/container.hpp"
-#include "core/shell_word.hpp"
 #include "core/song_editor.hpp"
 #include "rules/ingest/text.hpp"
 #include "services/folders/album_import.hpp"
@@ -34,22 +33,6 @@ using core::Task;
 
 constexpr core::Duration kLocalSettle = std::chrono::seconds(1), kRemoteSettle = std::chrono::seconds(5);
 constexpr auto kListingTimeout = std::chrono::seconds(2);
-
-core::Error takeover_error(const FolderSettings& own, const std::string& node) {
-  if (!own.configured) {
-    return {
-        core::Errc::kConflict,
-        core::message("folder_read_elsewhere",
-                      "The node {} has taken this folder over. Run “kadenza folder remove {}” here, or add "
-                      "it again with --id to take it back.",
-                      node, own.id)};
-  }
-  return {core::Errc::kConflict,
-          core::message("folder_read_elsewhere_configured",
-                        "The node {} has taken this folder over. Remove it from the setting serve.folder and "
-                        "restart this node, or take it back with “kadenza folder add {} --id {}”.",
-                        node, core::shell_word(own.path), own.id)};
-}
 
 class Scan : public std::enable_shared_from_this<Scan> {
  public:

@@ -5,6 +5,8 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +29,14 @@ constexpr auto kRestlessPeriod = std::chrono::days(1);
 
 bool is_rewritten(const KnownFile& known, const SeenFile& file) {
   return known.stamp.size != file.stamp.size || known.stamp.modified_ns != file.stamp.modified_ns;
+}
+
+std::set<core::Digest> listed_hashes(const rules::ingest::KnownFiles& known) {
+  std::set<core::Digest> hashes;
+  for (const auto& [path, file] : known.files()) {
+    if (const auto held = held_file(file); held && has_hold(path)) hashes.insert(held->audio);
+  }
+  return hashes;
 }
 
 }  // namespace
@@ -100,6 +110,7 @@ Task<Result<void>> withhold_erased_files(ScanProgress& scan) {
                  co_await folder.context.documents.read(document, folder.context.deadline()));
   const auto& hashes = read.document.fields.entries();
   PathSet withheld, named;
+  std::optional<std::set<core::Digest>> kept;
   for (auto& directory : scan.walk.changed) {
     for (const WalkedFile& file : directory.second) {
       const std::string& path = file.seen.path;
@@ -111,6 +122,9 @@ Task<Result<void>> withhold_erased_files(ScanProgress& scan) {
       const auto hash = co_await hash_file(folder, path, file.seen.stamp);
       const auto entry = hash ? hashes.find(hash->text()) : hashes.end();
       if (entry == hashes.end() || !entry->second.value) continue;
+      // Only a duplicate was erased, and this may be the copy that stayed.
+      if (!kept) kept = listed_hashes(folder.list->known());
+      if (kept->contains(*hash)) continue;
       withheld.insert(path);
       if (!named.insert(*was).second) continue;
       scan.walk.warnings.push_back(core::message("folder_erased_moved",

@@ -9,6 +9,7 @@
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/holds.hpp"
+#include "core/shell_word.hpp"
 #include "services/file_lists/shards.hpp"
 #include "services/folders/scan_progress.hpp"
 #include "services/folders/skipped_files.hpp"
@@ -57,6 +58,58 @@ Task<Result<file_lists::ListedFolder>> latest_reader(const Context& context, fil
     std::istringstream parts(*field.value);
     for (std::string* part : {&latest.node, &latest.owner, &latest.root}) std::getline(parts, *part, '\0');
   }
+  co_return latest;
+}
+
+core::Error takeover_error(const FolderSettings& own, const std::string& node) {
+  if (!own.configured) {
+    return {
+        core::Errc::kConflict,
+        core::message("folder_read_elsewhere",
+                      "The node {} has taken this folder over. Run “kadenza folder remove {}” here. To take "
+                      "it back, copy that node's changes to this disk and add it again with --id.",
+                      node, own.id)};
+  }
+  return {core::Errc::kConflict,
+          core::message("folder_read_elsewhere_configured",
+                        "The node {} has taken this folder over. Remove it from the setting serve.folder and "
+                        "restart this node, or take it back with “kadenza folder add {} --id {}”.",
+                        node, core::shell_word(own.path), own.id)};
+}
+
+Task<Result<std::optional<std::string>>> taken_over_by(const FolderState& folder) {
+  const Context& context = folder.context;
+  KADENZA_CO_TRY(const auto listed,
+                 co_await file_lists::listed_folders(context.documents, context.deadline()));
+  const auto entry = std::ranges::find(listed, folder.settings.id, &file_lists::ListedFolder::id);
+  if (entry == listed.end()) co_return std::nullopt;
+  KADENZA_CO_TRY(const auto latest, co_await latest_reader(context, *entry, context.deadline()));
+  // A name that no member has may be this node's former one.
+  const auto is_reader = [&latest](const auto& member) { return member.second == latest.node; };
+  const bool is_other = latest.node != context.node && std::ranges::any_of(context.members(), is_reader);
+  if (!is_other && latest.epoch <= folder.settings.epoch) co_return std::nullopt;
+  co_return latest.node;
+}
+
+Task<Result<void>> check_majority_online(const Context& context) {
+  const std::vector<library::FileSong> no_songs;
+  KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(no_songs));
+  const auto offline = std::ranges::count(backup.nodes, false, &core::NodeHealth::counted);
+  if (2 * offline <= std::ssize(backup.nodes)) co_return Result<void>();
+  co_return core::fail(
+      core::Errc::kUnavailable,
+      core::message(
+          "folder_forget_needs_nodes",
+          "Too few nodes answer to rule out that another has taken this folder over, so its backup "
+          "stays. Start the offline nodes, or remove the dead ones with “kadenza cluster remove”."));
+}
+
+Task<Result<file_lists::ListedFolder>> confirmed_reader(const Context& context,
+                                                        file_lists::ListedFolder listed) {
+  // First, or a node that returns between the two would pass both.
+  const auto majority = co_await check_majority_online(context);
+  KADENZA_CO_TRY(auto latest, co_await latest_reader(context, std::move(listed), context.deadline()));
+  if (!majority && latest.node == context.node) co_return std::unexpected(majority.error());
   co_return latest;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,21 @@ namespace kadenza::services::folders {
 core::Task<core::Result<file_lists::ListedFolder>> latest_reader(const Context& context,
                                                                  file_lists::ListedFolder own,
                                                                  core::Deadline deadline);
+
+/// kConflict, with the ways to give the folder up or take it back from `node`.
+core::Error takeover_error(const FolderSettings& own, const std::string& node);
+
+/// The node that now reads the folder, if it is another. For commands that delete without scanning first,
+/// since only a scan updates FolderState::taken_over. Fails if too few nodes answer.
+core::Task<core::Result<std::optional<std::string>>> taken_over_by(const FolderState& folder);
+
+/// One node of a pair may write alone, so even a complete read on the other can miss a takeover.
+core::Task<core::Result<void>> check_majority_online(const Context& context);
+
+/// As latest_reader(), before the backup of a folder that this node does not read is given up. Names this
+/// node only if a majority is online.
+core::Task<core::Result<file_lists::ListedFolder>> confirmed_reader(const Context& context,
+                                                                    file_lists::ListedFolder listed);
 
 /// Whether a file that has lost its list entry was pruned or moved, and is still held or in the trash. False
 /// if it was erased, or if that cannot be ruled out now. Reads the file.

@@ -151,7 +151,8 @@ def erase(run, random):
         run.note(f"  still held: {[one['message_id'] for one in held]}")
         node.disk.scan()
         assert path not in node.disk.status()
-        run.check_freed([] if held else [file])
+        is_kept = any(one["message_id"] != "folder_erase_older_version" for one in held)
+        run.check_freed([] if is_kept else [file])
     finally:
         (node.disk.root / path).unlink()
         node.disk.accept(path)

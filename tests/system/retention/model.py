@@ -67,8 +67,11 @@ class Folder:
     def versions(self, *paths):
         return {file for path, file in self.history if path in paths}
 
+    def retags(self, file):
+        return {other for _, other in self.ever if other != file and other.sounds_like(file)}
+
     def was_retagged(self, file):
-        return any(other != file and other.sounds_like(file) for _, other in self.ever)
+        return bool(self.retags(file))
 
     def follow_moves(self):
         """A file that left one path and is at another may have taken its earlier versions along."""

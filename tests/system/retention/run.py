@@ -240,11 +240,17 @@ class Run:
 
         wait_for_none(hidden, "the trash lists the released files")
 
-    def check_freed(self, files, or_unlisted=False):
-        """A file that a replica had in place of an expired song's later one begins another 30 days as `unlisted`."""
+    def kept_by_outdated_replicas(self):
+        """A file that a replica had in place of an expired song's later one begins another 30 days as `unlisted`.
+        If the replica is two retags behind when the old tags expire, they become an alternate."""
+        node = self.world.nodes[0]
+        alternates = {file for _, *others in listing(node).values() for file in others}
+        return ({pool()[one["hash"]] for one in trash(node) if one["cause"] == "unlisted"} |
+                {file for file in alternates for folder in self.model.folders.values() if len(folder.retags(file)) > 1})
+
+    def check_freed(self, files, or_outdated=False):
         def left():
-            entries = trash(self.world.nodes[0]) if or_unlisted else []
-            return self.copies({*files} - {pool()[one["hash"]] for one in entries if one["cause"] == "unlisted"})
+            return self.copies({*files} - (self.kept_by_outdated_replicas() if or_outdated and files else set()))
 
         self.note(f"  {len(files)} files must be freed")
         wait_for_none(left, "the space is freed")

@@ -507,7 +507,7 @@ def pass_days(run, random, days):
     run.world.pass_days(days)
     if healthy:
         run.check_trash()
-        run.check_freed(run.model.overdue(), or_unlisted=True)
+        run.check_freed(run.model.overdue(), or_outdated=True)
         run.check_fetchable(pick(random, run.world.nodes))
 
 

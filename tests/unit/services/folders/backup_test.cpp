@@ -227,20 +227,79 @@ TEST_F(FolderContents, OtherNodesErasuresAreReadAfterACatalogueChangeAndOtherwis
   await(background.stop());
 }
 
-TEST_F(FolderContents, ErasingARenamedDocumentFindsItsVersionsAtTheOldPathButNotItsSuccessor) {
+TEST_F(FolderContents, ErasingARenamedDocumentLeavesTheOtherDocumentsOfItsOldPath) {
   write_album("One", "One");
-  write("One/visa.txt", "first");
+  write("One/scan.txt", "an earlier document");
   add();
-  write("One/visa.txt", "the second");
+  erase("One/scan.txt");
   scan();
-  move("One/visa.txt", "One/renamed.txt");
+  write("One/scan.txt", "visa");
   scan();
-  write("One/visa.txt", "another document");
+  move("One/scan.txt", "One/visa.txt");
   scan();
-  write("One/visa.txt", "another document, edited");
+  write("One/scan.txt", "a later document");
   scan();
-  EXPECT_EQ(must(service_->erase(music_, "One/renamed.txt", false)).files, 2U);
-  EXPECT_EQ(must(service_->erase(music_, "One/visa.txt", true)).files, 2U);
+  write("One/scan.txt", "a later document, edited");
+  scan();
+  EXPECT_EQ(must(service_->erase(music_, "One/visa.txt", false)).files, 1U);
+  EXPECT_EQ(must(service_->erase(music_, "One/scan.txt", true)).files, 3U);
+}
+
+TEST_F(FolderContents, ErasingACopyLeavesTheOtherVersionsOfItsOriginal) {
+  write_album("One", "One");
+  write("One/notes.txt", "first");
+  add();
+  write("One/notes.txt", "the second");
+  scan();
+  write("One/copy.txt", "the second");
+  write("One/notes.txt", "and the third");
+  scan();
+  EXPECT_EQ(must(service_->erase(music_, "One/copy.txt", false)).files, 1U);
+  EXPECT_EQ(must(service_->erase(music_, "One/notes.txt", true)).files, 2U);
+}
+
+TEST_F(FolderContents, ErasingLeavesTheEarlierVersionsOfFilesThatMovedOut) {
+  const auto one = write_album("Inbox", "One");
+  write("Inbox/notes.txt", "first");
+  add();
+  move("Inbox", "One");
+  scan();
+  const auto before = moment();
+  const auto moved = at(before);
+  write("One/notes.txt", "the second");
+  write("One/01.mp3", one[0].with("TCON", "Folk"));
+  write("One/02.mp3", one[1].with("TCON", "Folk"));
+  scan();
+  EXPECT_EQ(must(service_->erase(music_, "Inbox", true)).files, 0U);
+  move("One", "Two");
+  scan();
+  EXPECT_EQ(must(service_->erase(music_, "Inbox", false)).files, 0U);
+  EXPECT_EQ(at(before), moved);
+  EXPECT_EQ(moved.size(), 3U);
+}
+
+TEST_F(FolderContents, ErasingLeavesFilesThatMovedOutAndWerePrunedThere) {
+  write_album("Other", "Other");
+  write_album("Inbox", "One");
+  write("Inbox/notes.txt", "notes");
+  add();
+  move("Inbox", "One");
+  scan();
+  for (const auto* path : {"One/01.mp3", "One/02.mp3", "One/notes.txt"}) erase(path);
+  scan();
+  must(service_->prune(music_, true, false));
+  EXPECT_EQ(must(service_->erase(music_, "Inbox", true)).files, 0U);
+  EXPECT_EQ(must(service_->erase(music_, "One", true)).files, 3U);
+}
+
+TEST_F(FolderContents, AnAlbumCanMoveAfterItsDuplicateWasErased) {
+  const auto one = write_album("Ana/One", "One");
+  write("Downloads/One/01.mp3", one[0]);
+  add();
+  must(service_->erase(music_, "Downloads/One", false));
+  move("Ana", "Anna");
+  scan();
+  EXPECT_EQ(at(moment()), (Tree{{"Anna/One/01.mp3", hash(one[0])}, {"Anna/One/02.mp3", hash(one[1])}}));
 }
 
 TEST_F(FolderContents, AnErasedFileLeavesWithItsVersionsAndStaysOut) {

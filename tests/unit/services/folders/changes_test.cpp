@@ -181,8 +181,9 @@ TEST_F(FolderChanges, AcceptingOneOfTwoEqualFilesKeepsTheOriginalOfTheOther) {
   overwrite("pier.mp3", second_);
   EXPECT_EQ(must(service_->accept(music_, "pier.mp3")), 1U);
   EXPECT_TRUE(core::is_active_hold(hold(first_)));
-  EXPECT_EQ(must(service_->erase(music_, "copy.mp3", false)).files, 2U);
+  EXPECT_EQ(must(service_->erase(music_, "copy.mp3", false)).files, 1U);
   await_holds({hash(second_), hash(moss_)});
+  EXPECT_FALSE(core::is_expired(hold(first_))) << "it is an earlier version of pier.mp3 too";
 }
 
 TEST_F(FolderChanges, AnUnsupportedFormatIsKeptAndACompanionIsNot) {

@@ -18,6 +18,7 @@
 #include "folder_fixture.hpp"
 #include "services/file_lists/shards.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/folders/skipped_files.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/editing/conflicts.hpp"
@@ -338,6 +339,39 @@ TEST_F(Holds, ANewReaderTakesBackWhatTheFormerOneReleasedUnlessItWasErased) {
   scan();
   await_holds({hash(tunes[0]), hash(tunes[1]), log});
   EXPECT_EQ(listed(), (Names{"One/01.mp3", "One/02.mp3", "One/rip.log"}));
+}
+
+TEST_F(Holds, AFormerReaderThatOverwroteTheTakeoverCannotForgetTheFolder) {
+  write_album("One", "One", 1);
+  add();
+  const auto settings = folder().state().settings;
+  const auto takeover = fmt::format("successor{0}{1}{0}/music", '\0', admin_.key());
+  must(file_lists::write_fields(*store_, file_lists::index_name(settings.id), {{"reader/1", takeover}},
+                                kNoDeadline));
+
+  const auto while_reading = await(service_->remove(settings.path, true));
+  ASSERT_FALSE(while_reading);
+  EXPECT_EQ(while_reading.error().code, core::Errc::kConflict);
+  must(service_->remove(settings.path, false));
+  const auto after_removal = await(service_->remove(settings.path, true));
+  ASSERT_FALSE(after_removal);
+  EXPECT_EQ(after_removal.error().code, core::Errc::kConflict);
+
+  file_lists::FileList list(*store_, settings.id);
+  must(list.load(kNoDeadline));
+  EXPECT_NE(list.known().find("One/01.mp3"), nullptr);
+}
+
+TEST_F(Holds, AFormerReaderTakesNoHoldsAgainBeforeItsNextScan) {
+  const auto one = write_album("One", "One", 1);
+  add();
+  await_holds({hash(one[0])});
+  FolderState& state = folder().state();
+  const file_lists::ListedFolder takeover{state.settings.id, "successor", "/music", admin_.key(), 1};
+  must(file_lists::list_folder(*store_, takeover, kNoDeadline));
+
+  EXPECT_FALSE(must(queue_all_holds(state)));
+  EXPECT_THAT(state.unheld, ::testing::IsEmpty());
 }
 
 TEST_F(Holds, TheTrashIsListedPageByPage) {

@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""An erasure deletes no other file's recording."""
+import re
+
+import pytest
+from fixtures import mp3
+from retention.pool import digest
+from retention.world import command, trash, wait_for_none
+from test_folder_backup import said
+from test_holds import album, back_up, hashes, scan
+
+
+@pytest.mark.parametrize("moved_to", ["Tides/1.mp3", "Tides/moved.mp3"])
+def test_an_erasure_leaves_the_recording_that_the_file_overwrote_at_another_path(world, moved_to):
+    ana, bob = world.join(), world.join()
+    tides = album("Tides", 0)
+    back_up(ana, tides)
+    for old, new in (("Tides/1.mp3", "Tides/2.mp3"), ("Tides/2.mp3", moved_to)):
+        (ana.disk.root / old).rename(ana.disk.root / new)
+        ana.disk.scan()
+    (erased,), (overwritten,) = (hashes({path: tides[path]}) for path in ("Tides/1.mp3", "Tides/2.mp3"))
+    result = command(ana, "folder", "erase", ana.disk.root / moved_to, "--yes")
+    assert [one["message_id"] for one in result["still_held"]] == ["folder_erase_older_version"], result
+    wait_for_none(lambda: erased in bob.blobs(), "the erased file is freed")
+    assert overwritten in {entry["hash"] for entry in trash(ana)}
+    assert overwritten in bob.blobs()
+
+
+@pytest.mark.parametrize("seconds, erased_as, earlier", [
+    pytest.param(1, "Private/memo.mp3", None, id="suspect and renamed"),
+    pytest.param(1, "Tides/1.mp3", None, id="suspect"),
+    pytest.param(5, "Tides/1.mp3", None, id="changed"),
+    pytest.param(5, "Tides/1.mp3", "prune", id="pruned"),
+])
+def test_an_erasure_says_how_to_delete_the_recording_that_it_leaves(world, seconds, erased_as, earlier):
+    ana, bob = world.join(), world.join()
+    tides = album("Tides", 0, seconds=5, tracks=2)
+    song, memo = digest(tides["Tides/1.mp3"]), mp3.tune(9, seconds, title="Memo", artist="Ana")
+    back_up(ana, tides)
+    scan(ana, {"Tides/1.mp3": memo})
+    wait_for_none(lambda: digest(memo) not in bob.blobs(), "the memo is backed up")
+    path = ana.disk.root / erased_as
+    path.parent.mkdir(exist_ok=True)
+    (ana.disk.root / "Tides/1.mp3").rename(path)
+    if earlier:
+        path.unlink()
+        command(ana, "folder", "prune", "--all")
+    ana.disk.scan()
+    assert "stays in the trash" in said(ana, "folder", "erase", path, "--dry-run")
+
+    (advice,) = re.findall(r"run: kadenza (.*)", said(ana, "folder", "erase", path, "--yes"))
+    wait_for_none(lambda: digest(memo) in bob.blobs(), "the erased file is freed")
+    assert song in bob.blobs() and song in {entry["hash"] for entry in trash(ana)}
+    ana.cli_json(*advice.split(), "--yes")
+    wait_for_none(lambda: song in bob.blobs(), "the advice frees the other recording")
+
+
+def test_an_erasure_does_not_advise_erasing_a_file_whose_original_has_the_same_content(world):
+    ana, bob = world.join(), world.join()
+    tides, memo = album("Tides", 0, seconds=5, tracks=1), mp3.tune(9, title="Memo", artist="Ana")
+    back_up(ana, tides)
+    scan(ana, {"Tides/1.mp3": memo})
+    wait_for_none(lambda: digest(memo) not in bob.blobs(), "the memo is backed up")
+    back_up(ana, tides)
+    back_up(ana, {"memo.mp3": memo})
+    result = command(ana, "folder", "erase", ana.disk.root / "memo.mp3", "--dry-run")
+    assert [one["message_id"] for one in result["still_held"]] == ["folder_erase_other_original"], result

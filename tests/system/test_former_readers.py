@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""A node that does not read a folder, or no longer does, cannot undo the work of the one that does."""
+import shutil
+
+import pytest
+from kadenza import wait_until
+from retention.world import command, trash, wait_for_none
+from test_folder_backup import said, wait_backed_up
+from test_folders import folder
+from test_holds import album, back_up, hashes, scan
+
+pytestmark = pytest.mark.timeout(600)
+
+
+def take_over(node, former):
+    shutil.copytree(former.disk.root, node.disk.root, dirs_exist_ok=True)
+    command(node, "folder", "add", node.disk.root, "--id", former.disk.id)
+
+
+def test_a_node_that_may_have_missed_a_takeover_does_not_forget_the_folder(world):
+    world.common_options = []
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    ana.stop()
+    take_over(bob, ana)
+    bob.stop()
+    ana.start()
+    forget = ("folder", "remove", ana.disk.root, "--forget", "--yes")
+    assert "Start the offline nodes" in said(ana, *forget)
+    assert not trash(ana)
+    bob.start()
+    wait_until(lambda: "now reads this folder" in said(ana, *forget), "it learns of the takeover", 120)
+    assert not trash(ana)
+
+
+@pytest.mark.parametrize("words, when_it_knows", [
+    (("prune", "--all"), "belongs to the node"), (("remove", "--forget", "--songs"), "a member of this cluster")])
+def test_a_node_that_may_have_missed_a_takeover_keeps_a_removed_folders_backup(world, words, when_it_knows):
+    world.common_options = []
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    ana.stop()
+    take_over(bob, ana)
+    bob.stop()
+    ana.start()
+    command(ana, "folder", "remove", ana.disk.root)
+    give_up = ("folder", *words, ana.disk.id, "--yes")
+    wait_until(lambda: "Start the offline nodes" in said(ana, *give_up) or trash(ana), "it has caught up", 120)
+    assert not trash(ana)
+    bob.start()
+    wait_until(lambda: when_it_knows in said(ana, *give_up) or trash(ana), "it learns of the takeover", 120)
+    assert not trash(ana)
+
+
+def test_a_removed_node_gives_up_nothing_of_its_folder(world):
+    bob, ana = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    command(bob, "cluster", "remove", ana.name, "--yes")
+    tides = ana.disk.root / "Tides"
+    wait_until(lambda: "was removed" in said(ana, "folder", "erase", tides, "--dry-run"), "it knows", 60)
+    for words in (("remove", ana.disk.root, "--forget", "--yes"), ("prune", "--all", "--yes"), ("accept", tides)):
+        assert "was removed" in said(ana, "folder", *words), words
+    folder(ana, "remove", ana.disk.root)
+
+
+def test_deleted_files_and_originals_leave_the_trash_after_a_friend_forgot_the_folder(world):
+    ana, bob = world.join(), world.join()
+    tides = album("Tides", 0)
+    back_up(ana, tides)
+    (ana.disk.root / "Tides/1.mp3").unlink()
+    scan(ana, {"Tides/2.mp3": album("Other", 10)["Other/1.mp3"]})
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    world.settle(ana)
+    world.stop(ana)
+    world.start(ana)
+    wait_for_none(lambda: trash(bob), "the files are held again")
+    world.pass_days(31)
+    assert set(hashes(tides)) <= set(bob.blobs())
+
+
+def test_taking_a_folder_back_keeps_the_other_nodes_erasures(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    take_over(bob, ana)
+    wait_backed_up(bob)
+    command(bob, "folder", "erase", bob.disk.root / "Tides/1.mp3", "--yes")
+    command(bob, "folder", "scan")
+    command(ana, "folder", "add", ana.disk.root, "--id", ana.disk.id)
+    ana.disk.scan(full=True)
+    assert sorted(ana.disk.status()) == ["Tides/2.mp3", "Tides/3.mp3"]
