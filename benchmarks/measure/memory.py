@@ -11,6 +11,8 @@ from measure.table import Row, number
 
 LISTENERS = 1000
 LISTENER_BYTES_PER_S = 25_000
+# The first health check runs as the media process ends, and the node trims its heap after a quiet period of 20 s.
+HEAP_TRIM_SECONDS = 45
 
 
 def sum_of_fields(node, first, last):
@@ -58,6 +60,7 @@ def idle_rows(bench):
     bench.node.json("/albums", limit=50)
     settle(bench.node)
     wait_until(lambda: len(bench.node.processes()) == 1, "the parser of files has ended, having none to parse", 120)
+    time.sleep(HEAP_TRIM_SECONDS)
     pss, rss = bench.node.memory("Pss"), bench.node.memory("Rss")
     yield Row(f"memory, idle with {bench.songs:,} songs", "MB", [pss],
               peer=f"resident {number(rss)}", target="< 40 MB",

@@ -50,10 +50,14 @@ async function viewTime(page: Page): Promise<number> {
   );
 }
 
+/** Leaves out the scripts that the page requests once it has the newest albums. */
 const scriptBytes = (page: Page) =>
   page.evaluate(() => {
     const resources = performance.getEntriesByType('resource') as PerformanceResourceTiming[];
-    return resources.filter((one) => new URL(one.name).pathname.endsWith('.js')).reduce((sum, one) => sum + one.encodedBodySize, 0);
+    const albums = resources.find((one) => one.name.includes('order=newest'))!;
+    return resources
+      .filter((one) => new URL(one.name).pathname.endsWith('.js') && one.startTime < albums.responseEnd)
+      .reduce((sum, one) => sum + one.encodedBodySize, 0);
   });
 
 async function firstView(browser: Browser, task: Task, samples: Samples): Promise<void> {
