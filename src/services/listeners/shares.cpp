@@ -172,6 +172,7 @@ Task<Result<void>> StoredListeners::set_share_policy(Principal who, core::ShareP
   };
   KADENZA_CO_TRY_VOID(
       co_await documents_.edit(std::string(kSharePolicy), std::move(change), deadline, who.receipt));
+  ++share_generation_;
   co_return Result<void>();
 }
 
@@ -241,10 +242,9 @@ Task<Result<Share>> StoredListeners::edit_share(Principal who, std::string id, c
   };
   KADENZA_CO_TRY(const auto document, co_await documents_.edit(user_document("shares", who),
                                                                std::move(change), deadline, who.receipt));
+  ++share_generation_;
   const auto policy = co_await known_share_policy(deadline);
-  KADENZA_CO_TRY(auto share, read_share(*document, id, who, policy));
-  opened_shares_.erase(share.token);
-  co_return share;
+  co_return read_share(*document, id, who, policy);
 }
 
 Task<Result<void>> StoredListeners::remove_share(Principal who, std::string id, Deadline deadline) {
@@ -258,7 +258,7 @@ Task<Result<void>> StoredListeners::remove_share(Principal who, std::string id, 
   };
   const auto revoked =
       co_await documents_.edit(link_document(share.token), std::move(revoke), deadline, who.receipt);
-  opened_shares_.erase(share.token);
+  ++share_generation_;
   if (!revoked && revoked.error().code != Errc::kNotFound) co_return std::unexpected(revoked.error());
   Store::Change drop = [&](Document& document, const NextStamp& next) {
     remove_field(document, share_field(id), next);
@@ -364,7 +364,7 @@ Task<Result<std::shared_ptr<const OpenedShare>>> StoredListeners::open_share(std
                                                                              Deadline deadline) {
   if (token.size() != kTokenLength) co_return dead_link();
   const auto cached = opened_shares_.get(token);
-  if (cached && clock_.now() - cached->read < kShareFreshFor) {
+  if (cached && cached->generation == share_generation_ && clock_.now() - cached->read < kShareFreshFor) {
     const auto& share = cached->opened->share;
     if (has_expired(share, clock_.wall_now()) || !principal_of_(share.owner)) co_return dead_link();
     if (!visit || !counts_visit(share, clock_.wall_now())) co_return cached->opened;
@@ -375,9 +375,10 @@ Task<Result<std::shared_ptr<const OpenedShare>>> StoredListeners::open_share(std
         Errc::kUnavailable,
         core::message("too_many_visitors", "The node is busy with other visitors. Try again in a moment."));
   const auto began = clock_.now();
+  const std::uint64_t generation = share_generation_;
   KADENZA_CO_TRY(auto resolved, co_await resolve_share(token, visit, deadline));
   const auto opened = std::make_shared<const OpenedShare>(std::move(resolved));
-  opened_shares_.put(token, {opened, began}, opened->songs.size() + 1);
+  opened_shares_.put(token, {opened, began, generation}, opened->songs.size() + 1);
   co_return opened;
 }
 

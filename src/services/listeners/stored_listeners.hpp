@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -134,6 +136,7 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
   struct CachedShare {
     std::shared_ptr<const core::OpenedShare> opened;
     core::Instant read;
+    std::uint64_t generation = 0;  ///< when its lookup began
   };
   static constexpr std::size_t kCachedSharedSongs = 20'000;
 
@@ -171,6 +174,8 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
   PlayWriter plays_;
   SmartPlaylists smart_;
   core::LruCache<std::string, CachedShare> opened_shares_{kCachedSharedSongs};
+  /// Grows with each change of a link. Erasing the cached one would miss a lookup that is in progress.
+  std::atomic<std::uint64_t> share_generation_ = 0;
   core::Semaphore share_lookups_{4};  ///< bounds what anonymous visitors can make the node read at once
   std::mutex random_mutex_;
   core::Random& random_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <chrono>
+#include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
@@ -46,6 +48,7 @@ struct ObservedStore final : Store {
 
   Task<Result<Read>> read(std::string name, core::Deadline deadline) override {
     ++reads;
+    if (before_read) before_read(name);
     if (down) co_return core::fail(Errc::kUnavailable, "down");
     co_return co_await local.read(std::move(name), deadline);
   }
@@ -55,6 +58,7 @@ struct ObservedStore final : Store {
   }
 
   LocalStore local;
+  std::function<void(const std::string& name)> before_read;
   int reads = 0;
   bool down = false;
 };
@@ -127,6 +131,18 @@ TEST_F(ListenersTest, FiftyThousandStarsCostOneReadASecond) {
   clock.elapsed += 1s;
   EXPECT_TRUE(shows_star(other, songs.front()));
   EXPECT_EQ(other.store.reads, 3);  // the head, and the one part that changed
+}
+
+TEST_F(ListenersTest, ALinkThatIsRevokedDuringALookupIsNotServedAgain) {
+  const auto share = run(one.listeners.create_share(ana, {ItemRef::of(add_songs(1)[0])}, {}, kNever)).value();
+  bool revoked = false;
+  one.store.before_read = [&](const std::string& name) {
+    if (name != "share-policy" || std::exchange(revoked, true)) return;
+    EXPECT_TRUE(run(one.listeners.remove_share(ana, share.id, kNever)));
+  };
+  ASSERT_TRUE(run(one.listeners.open_share(share.token, false, kNever)));
+  ASSERT_TRUE(revoked);
+  EXPECT_FALSE(run(one.listeners.open_share(share.token, false, kNever)));
 }
 
 TEST_F(ListenersTest, ListingPlaylistsReadsNoPlaylist) {
