@@ -4,9 +4,10 @@ import re
 
 import pytest
 from fixtures import mp3
-from retention.pool import digest
+from retention.pool import FLAC_MD5, digest
 from retention.world import command, trash, wait_for_none
 from test_folder_backup import said
+from test_folder_changes import long_flac, retagged
 from test_holds import album, back_up, hashes, scan
 
 
@@ -65,3 +66,19 @@ def test_an_erasure_does_not_advise_erasing_a_file_whose_original_has_the_same_c
     back_up(ana, {"memo.mp3": memo})
     result = command(ana, "folder", "erase", ana.disk.root / "memo.mp3", "--dry-run")
     assert [one["message_id"] for one in result["still_held"]] == ["folder_erase_other_original"], result
+
+
+def test_an_erasure_deletes_a_flacs_old_tags_but_no_recording_with_only_the_same_md5(world):
+    ana, bob = world.join(), world.join()
+    song, other = long_flac(1), bytearray(long_flac(2))
+    other[FLAC_MD5] = song[FLAC_MD5]
+    erased = [bytes(other), retagged(other)]
+    back_up(ana, {"a.flac": song})
+    for content in erased:
+        scan(ana, {"a.flac": content})
+        command(ana, "folder", "accept", ana.disk.root / "a.flac")
+        wait_for_none(lambda: digest(content) not in bob.blobs(), "this version is backed up")
+    result = command(ana, "folder", "erase", ana.disk.root / "a.flac", "--yes")
+    assert "folder_erase_older_version" in [one["message_id"] for one in result["still_held"]], result
+    wait_for_none(lambda: set(map(digest, erased)) & set(bob.blobs()), "the erased versions are freed")
+    assert digest(song) in bob.blobs()

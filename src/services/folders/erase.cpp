@@ -19,6 +19,7 @@
 #include "rules/ingest/text.hpp"
 #include "services/file_lists/shards.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/audio_proof.hpp"
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -152,12 +153,19 @@ class Erasure {
     }
   }
 
+  /// Equal streams are no proof: that of a FLAC file is only the MD5 in its header.
+  bool is_last_recording(const KnownFile& version) const {
+    const auto same_stream = last_recordings_.equal_range(stream_of(version));
+    return std::any_of(same_stream.first, same_stream.second,
+                       [&version](const auto& last) { return has_audio_of(last.second, version); });
+  }
+
   /// A suspect entry has two files: the good copy, which the entry describes, and the one on disk.
   void take(std::string_view path, const KnownFile& file) {
     const auto described = held_file(file);
     const bool is_document = !is_recording(path, file);
-    const bool has_last_audio = !described || is_document || last_contents_.contains(described->audio) ||
-                                last_contents_.contains(stream_of(file));
+    const bool has_last_audio =
+        !described || is_document || last_contents_.contains(described->audio) || is_last_recording(file);
     if (has_last_audio) note_audio(file);
     for (const library::FileSong& held : holds_of(file)) {
       if (!is_document && !last_contents_.contains(held.audio) &&
@@ -193,7 +201,8 @@ class Erasure {
       if (file.suspect && file.suspect->has_good_copy) {
         last_contents_.insert(file.suspect->hash);
       } else if (const auto held = held_file(file)) {
-        last_contents_.insert({held->audio, stream_of(file)});
+        last_contents_.insert(held->audio);
+        if (stream_of(file) != core::Digest{}) last_recordings_.emplace(stream_of(file), file);
       }
     }
     last_contents_.erase(core::Digest{});
@@ -433,12 +442,13 @@ class Erasure {
   std::set<core::SongId> ids_;             ///< their FileSong::id
   std::set<core::Digest> streams_;         ///< their audio without tags
   std::set<core::Digest> listed_;          ///< the last content of each path in the file list
-  std::set<core::Digest> last_contents_;   ///< of each path, listed or not: the file's hash and its stream
+  std::set<core::Digest> last_contents_;   ///< of each path, listed or not
   std::set<core::SongId> needed_;          ///< the holds that other paths of the folder need
   std::map<std::string, std::set<core::SongId>>
       copies_;  ///< files that stay, and the erased holds with their audio
-  std::map<core::Digest, OtherVersion> overwritten_;    ///< the paths' other recordings
-  std::map<core::SongId, core::WallTime> left_target_;  ///< when each id was last at an erased path
+  std::multimap<core::Digest, KnownFile> last_recordings_;  ///< those of `last_contents_`, by stream
+  std::map<core::Digest, OtherVersion> overwritten_;        ///< the paths' other recordings
+  std::map<core::SongId, core::WallTime> left_target_;      ///< when each id was last at an erased path
   std::vector<file_lists::ListedFolder> folders_;
   std::vector<core::SongId> doomed_;
   std::set<std::string> named_;
