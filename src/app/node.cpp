@@ -477,7 +477,11 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
       .scan_every = options.scan_every,
       .first_admin = first_admin,
       .on_held = [this] { folders_held = true; }};
-  if (music) context.check_caught_up = [this] { return music->check_caught_up(); };
+  if (music) {
+    other_nodes = std::make_unique<distributed::OtherNodes>(music->member(), clock, timers);
+    context.read_majority = std::bind_front(&distributed::OtherNodes::read_majority, other_nodes.get());
+    context.check_caught_up = [this] { return music->check_caught_up(); };
+  }
   context.check_writable = [this] { return check_writable(); };
   context.deferred_files = deferred_files;
   if (cluster) context.members = [this] { return distributed::member_names(*cluster->document().view()); };
@@ -492,7 +496,6 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
     if (has_transcoder) transcoder->evict(row.audio);
   };
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
-  if (music) other_nodes = std::make_unique<distributed::OtherNodes>(music->member(), clock, timers);
   const operations::BackupMonitor::Options monitoring{music ? &music->uplink() : nullptr, other_nodes.get(),
                                                       options.check_every};
   folders = std::make_unique<operations::LibraryFolders>(std::move(service), monitoring,

@@ -102,6 +102,7 @@ class Member {
   const std::shared_ptr<streaming::RemoteSongs>& remote_songs() const noexcept { return remote_songs_; }
   const CatchUpState& catch_up() const noexcept { return catch_up_; }
   cluster::Settings settings() const noexcept { return settings_.get(); }
+  std::size_t enrolled() const { return parts_.enrolled(); }
   /// Takes a new R and W.
   void apply(const cluster::Settings& settings);
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 
@@ -19,6 +20,7 @@ namespace {
 constexpr std::uint64_t kFetchPieceBytes = 128U << 10U;
 constexpr auto kFetchPieceTimeout = std::chrono::minutes(2);
 constexpr auto kRateLimitDelay = std::chrono::seconds(1);
+constexpr auto kMajorityReplyTimeout = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -34,19 +36,48 @@ core::Task<core::Result<OtherNodes::Read>> OtherNodes::read(std::string name, co
       merged.complete = false;
       continue;
     }
-    v1::ReadDocumentRequest request;
-    request.set_id(messages::bytes_of(id));
     const auto timeout = documents::transfer_timeout(documents::kDocumentBytesMax);
     const auto by = std::min<core::Deadline>(deadline, clock_.now() + timeout);
-    const auto reply = co_await peers::call(member_.peers(), node.contact, std::move(request), by);
-    if (!reply) merged.complete = false;
-    if (!reply || reply->state().empty()) continue;
-    if (const auto document = documents::decode(reply->state())) {
+    const auto state = co_await read_state(node.contact, id, by);
+    if (!state) merged.complete = false;
+    if (!state || state->empty()) continue;
+    if (const auto document = documents::decode(*state)) {
       merged.document.merge(*document);
       ++copies;
     }
   }
   co_return merged;
+}
+
+core::Task<OtherNodes::Read> OtherNodes::read_majority(std::string name, core::Deadline deadline) {
+  const auto id = documents::document_id(name);
+  const auto partition = documents::partition_of(id, member_.settings().partition_bits);
+  const auto order = co_await member_.directory().order(partition, deadline);
+  Read merged;
+  std::size_t replies = 0;
+  for (const placement::Candidate& node : order) {
+    if (node.self) ++replies;
+    if (node.self || node.silent) continue;
+    const auto by = std::min<core::Deadline>(deadline, clock_.now() + kMajorityReplyTimeout);
+    const auto state = co_await read_state(node.contact, id, by);
+    if (!state) continue;
+    if (!state->empty()) {
+      const auto document = documents::decode(*state);
+      if (!document) continue;
+      merged.document.merge(*document);
+    }
+    ++replies;
+  }
+  merged.complete = 2 * replies > std::min<std::size_t>(member_.enrolled(), member_.settings().candidates);
+  co_return merged;
+}
+
+core::Task<core::Result<std::string>> OtherNodes::read_state(kademlia::Contact source, core::DocumentId id,
+                                                             core::Deadline deadline) {
+  v1::ReadDocumentRequest request;
+  request.set_id(messages::bytes_of(id));
+  KADENZA_CO_TRY(auto reply, co_await peers::call(member_.peers(), source, std::move(request), deadline));
+  co_return std::move(*reply.mutable_state());
 }
 
 core::Task<core::Result<services::documents::Document>> OtherNodes::edit(std::string /*name*/,

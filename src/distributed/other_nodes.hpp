@@ -23,8 +23,14 @@ class OtherNodes final : public services::folders::RemoteBackup {
   core::Task<core::Result<services::documents::Document>> edit(std::string name, Change change,
                                                                core::Deadline deadline) override;
   core::Task<core::Result<void>> fetch(File file, bool in_background) override;
+  /// Merges the copies of all online candidates. It is complete if those that answered are a majority with
+  /// this node. A quorum read is weaker: in a pair, this node's own copy satisfies it.
+  core::Task<Read> read_majority(std::string name, core::Deadline deadline);
 
  private:
+  /// Empty if the node has no copy.
+  core::Task<core::Result<std::string>> read_state(kademlia::Contact source, core::DocumentId id,
+                                                   core::Deadline deadline);
   core::Task<core::Result<void>> fetch_from(kademlia::Contact source, File file, bool in_background);
 
   Member& member_;

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A node that does not read a folder, or no longer does, cannot undo the work of the one that does."""
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from kadenza import wait_until
-from retention.world import command, trash, wait_for_none
+from retention.world import Refused, command, control, trash, wait_for_none
 from test_folder_backup import said, wait_backed_up
 from test_folders import folder
 from test_holds import album, back_up, hashes, scan
@@ -17,7 +18,8 @@ def take_over(node, former):
     command(node, "folder", "add", node.disk.root, "--id", former.disk.id)
 
 
-def test_a_node_that_may_have_missed_a_takeover_does_not_forget_the_folder(world):
+def miss_takeover(world):
+    """The former reader, and its successor, which is off."""
     world.common_options = []
     ana, bob = world.join(), world.join()
     back_up(ana, album("Tides", 0))
@@ -25,24 +27,33 @@ def test_a_node_that_may_have_missed_a_takeover_does_not_forget_the_folder(world
     take_over(bob, ana)
     bob.stop()
     ana.start()
-    forget = ("folder", "remove", ana.disk.root, "--forget", "--yes")
-    assert "Start the offline nodes" in said(ana, *forget)
+    return ana, bob
+
+
+def test_a_node_that_may_have_missed_a_takeover_does_not_forget_the_folder(world):
+    ana, bob = miss_takeover(world)
+    assert "Start the offline nodes" in said(ana, "folder", "remove", ana.disk.root, "--forget", "--yes")
     assert not trash(ana)
-    bob.start()
-    wait_until(lambda: "now reads this folder" in said(ana, *forget), "it learns of the takeover", 120)
+
+    def names_the_successor():
+        with pytest.raises(Refused) as refusal:
+            control(ana, "folder.remove", folder=ana.disk.id, forget=True)
+        return "now reads this folder" in str(refusal.value)
+
+    # Without a pause, to meet the moment when the successor answers and repair has not yet brought its takeover.
+    with ThreadPoolExecutor() as pool:
+        started = pool.submit(bob.start)
+        while not started.done():
+            names_the_successor()
+        started.result()
+    wait_until(names_the_successor, "it learns of the takeover", 120)
     assert not trash(ana)
 
 
 @pytest.mark.parametrize("words, when_it_knows", [
     (("prune", "--all"), "belongs to the node"), (("remove", "--forget", "--songs"), "a member of this cluster")])
 def test_a_node_that_may_have_missed_a_takeover_keeps_a_removed_folders_backup(world, words, when_it_knows):
-    world.common_options = []
-    ana, bob = world.join(), world.join()
-    back_up(ana, album("Tides", 0))
-    ana.stop()
-    take_over(bob, ana)
-    bob.stop()
-    ana.start()
+    ana, bob = miss_takeover(world)
     command(ana, "folder", "remove", ana.disk.root)
     give_up = ("folder", *words, ana.disk.id, "--yes")
     wait_until(lambda: "Start the offline nodes" in said(ana, *give_up) or trash(ana), "it has caught up", 120)

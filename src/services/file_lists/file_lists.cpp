@@ -48,8 +48,12 @@ Task<Result<std::vector<ListedFolder>>> listed_folders(Store& store, core::Deadl
   std::string name(kFoldersDocument);
   KADENZA_CO_TRY(const auto read, co_await store.read(std::move(name), deadline));
   if (!read.complete && !allow_stale) co_return listeners::unproven();
+  co_return folders_in(read.document);
+}
+
+std::vector<ListedFolder> folders_in(const listeners::Document& document) {
   std::vector<ListedFolder> folders;
-  for (const auto& [id, entry] : read.document.fields.entries()) {
+  for (const auto& [id, entry] : document.fields.entries()) {
     if (!entry.value) continue;
     ListedFolder& folder = folders.emplace_back();
     folder.id = id;
@@ -60,7 +64,7 @@ Task<Result<std::vector<ListedFolder>>> listed_folders(Store& store, core::Deadl
     }
     std::from_chars(rest.data(), rest.data() + rest.size(), folder.epoch);
   }
-  co_return folders;
+  return folders;
 }
 
 Task<Result<void>> list_folder(Store& store, ListedFolder folder, core::Deadline deadline) {

@@ -41,6 +41,7 @@ core::Task<core::Result<void>> unlist_folder(listeners::Store& store, std::strin
 
 /// The document of listed_folders().
 std::string folders_name();
+std::vector<ListedFolder> folders_in(const listeners::Document& document);
 /// The documents of a list. Shards count from 1, as KnownFile::shard does.
 std::string index_name(std::string_view folder_id);
 std::string shard_name(std::string_view folder_id, std::uint32_t shard);

@@ -58,6 +58,8 @@ struct Context {
   };
   /// Fails on a node that was removed from its cluster. Never blocks.
   std::function<core::Result<void>()> check_writable = [] { return core::Result<void>(); };
+  /// The other members' copies of a document; complete if a majority answered. Empty on a standalone node.
+  std::function<core::Task<listeners::Store::Read>(std::string name, core::Deadline)> read_majority = {};
   /// The names of the cluster's members.
   std::function<std::map<core::NodeId, std::string>()> members = [] {
     return std::map<core::NodeId, std::string>();

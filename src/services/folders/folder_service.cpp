@@ -490,9 +490,8 @@ Task<Result<void>> FolderService::give_way(std::string path) {
   if (!absent.empty() || found.local->state().taken_over ||
       std::ranges::any_of((*found.list)->known().files(), is_only_in_backup))
     co_return Result<void>();
-  const auto majority = co_await check_majority_online(context_);
-  KADENZA_CO_TRY(const auto reader, co_await taken_over_by(found.local->state()));
-  if (reader || !majority) co_return Result<void>();
+  const auto reader = co_await taken_over_by(found.local->state(), Confirmation::kMajority);
+  if (!reader || reader->has_value()) co_return Result<void>();
   co_return co_await forget_folder(found);
 }
 
@@ -583,8 +582,7 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
                       selector, found.listed.node, found.listed.id));
   }
   if (found.local && forget) {
-    KADENZA_CO_TRY_VOID(co_await check_majority_online(context_));
-    KADENZA_CO_TRY(const auto reader, co_await taken_over_by(found.local->state()));
+    KADENZA_CO_TRY(const auto reader, co_await taken_over_by(found.local->state(), Confirmation::kMajority));
     if (reader) {
       co_return core::fail(
           Errc::kConflict,
@@ -760,7 +758,7 @@ Task<Result<Erased>> FolderService::erase(std::string selector, std::string path
   KADENZA_CO_TRY_VOID(context_.library.editor()->trash().check_expiry());
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));
   if (!folder->state().list.is_complete()) co_return incomplete_list();
-  KADENZA_CO_TRY(const auto reader, co_await taken_over_by(folder->state()));
+  KADENZA_CO_TRY(const auto reader, co_await taken_over_by(folder->state(), Confirmation::kReadQuorum));
   auto settings = folder->state().settings;
   if (reader) co_return std::unexpected(takeover_error(settings, *reader));
   KADENZA_CO_TRY(auto request, co_await prune_request(settings.id, settings.owner, true));

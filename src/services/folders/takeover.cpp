@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <sstream>
+#include <string_view>
 #include <utility>
 
 #include "core/amendments.hpp"
@@ -19,6 +20,8 @@ namespace {
 
 using core::Result;
 using core::Task;
+
+constexpr std::string_view kReaderField = "reader/";
 
 struct ScannedFile {
   rules::ingest::FileStamp stamp;
@@ -36,29 +39,70 @@ Result<std::map<std::string, ScannedFile>> scanned_files(ScanCache& cache) {
   return scanned;
 }
 
+/// Applies the takeovers that the index of the folder's list records.
+file_lists::ListedFolder after_takeovers(file_lists::ListedFolder folder, const listeners::Document& index) {
+  for (const auto& [key, field] : index.fields.entries()) {
+    if (!key.starts_with(kReaderField) || !field.value) continue;
+    const auto epoch = file_lists::leading_number(key.substr(kReaderField.size()));
+    if (epoch <= folder.epoch) continue;
+    folder.epoch = epoch;
+    std::istringstream parts(*field.value);
+    for (std::string* part : {&folder.node, &folder.owner, &folder.root}) std::getline(parts, *part, '\0');
+  }
+  return folder;
+}
+
+struct KnownReader {
+  file_lists::ListedFolder folder;
+  bool is_listed = false;
+  bool has_quorum = true, has_majority = true;
+};
+
+/// One node of a pair may take a folder over alone, and a quorum read on the other misses that until repair
+/// has run. So the nodes that count towards the majority are those whose copies were read here.
+Task<Result<KnownReader>> look_up_reader(const Context& context, file_lists::ListedFolder folder) {
+  const auto folders_name = file_lists::folders_name(), index_name = file_lists::index_name(folder.id);
+  KADENZA_CO_TRY(auto folders, co_await context.documents.read(folders_name, context.deadline()));
+  KADENZA_CO_TRY(auto index, co_await context.documents.read(index_name, context.deadline()));
+  KnownReader known;
+  known.has_quorum = folders.complete;
+  if (context.read_majority) {
+    const auto remote_folders = co_await context.read_majority(folders_name, context.deadline());
+    const auto remote_index = co_await context.read_majority(index_name, context.deadline());
+    folders.document.merge(remote_folders.document);
+    index.document.merge(remote_index.document);
+    known.has_majority = remote_folders.complete && remote_index.complete;
+  }
+  const auto listed = file_lists::folders_in(folders.document);
+  const auto entry = std::ranges::find(listed, folder.id, &file_lists::ListedFolder::id);
+  known.is_listed = entry != listed.end();
+  known.folder = after_takeovers(known.is_listed ? *entry : folder, index.document);
+  co_return known;
+}
+
+std::unexpected<core::Error> no_majority() {
+  return core::fail(
+      core::Errc::kUnavailable,
+      core::message(
+          "folder_forget_needs_nodes",
+          "Too few nodes answer to rule out that another has taken this folder over, so its backup "
+          "stays. Start the offline nodes, or remove the dead ones with “kadenza cluster remove”."));
+}
+
 }  // namespace
 
 Task<Result<file_lists::ListedFolder>> latest_reader(const Context& context, file_lists::ListedFolder own,
                                                      core::Deadline deadline) {
-  const std::string prefix = "reader/", name = file_lists::index_name(own.id);
+  const std::string name = file_lists::index_name(own.id);
   KADENZA_CO_TRY(const auto index, co_await context.documents.read(name, deadline));
-  const auto& fields = index.document.fields.entries();
-  const auto own_key = prefix + std::to_string(own.epoch);
-  if (own.epoch > 0 && !fields.contains(own_key)) {
+  const auto own_key = std::string(kReaderField) + std::to_string(own.epoch);
+  if (own.epoch > 0 && !index.document.fields.entries().contains(own_key)) {
     file_lists::Fields record;
     record.emplace(own_key, own.node + '\0' + own.owner + '\0' + own.root);
     KADENZA_CO_TRY_VOID(
         co_await file_lists::write_fields(context.documents, name, std::move(record), context.deadline()));
   }
-  auto latest = own;
-  for (const auto& [key, field] : fields) {
-    const auto epoch = key.starts_with(prefix) ? file_lists::leading_number(key.substr(prefix.size())) : 0;
-    if (epoch <= latest.epoch || !field.value) continue;
-    latest.epoch = epoch;
-    std::istringstream parts(*field.value);
-    for (std::string* part : {&latest.node, &latest.owner, &latest.root}) std::getline(parts, *part, '\0');
-  }
-  co_return latest;
+  co_return after_takeovers(std::move(own), index.document);
 }
 
 core::Error takeover_error(const FolderSettings& own, const std::string& node) {
@@ -77,40 +121,26 @@ core::Error takeover_error(const FolderSettings& own, const std::string& node) {
                         node, core::shell_word(own.path), own.id)};
 }
 
-Task<Result<std::optional<std::string>>> taken_over_by(const FolderState& folder) {
+Task<Result<std::optional<std::string>>> taken_over_by(const FolderState& folder, Confirmation needed) {
   const Context& context = folder.context;
-  KADENZA_CO_TRY(const auto listed,
-                 co_await file_lists::listed_folders(context.documents, context.deadline()));
-  const auto entry = std::ranges::find(listed, folder.settings.id, &file_lists::ListedFolder::id);
-  if (entry == listed.end()) co_return std::nullopt;
-  KADENZA_CO_TRY(const auto latest, co_await latest_reader(context, *entry, context.deadline()));
+  file_lists::ListedFolder own;
+  own.id = folder.settings.id;
+  KADENZA_CO_TRY(const auto known, co_await look_up_reader(context, std::move(own)));
+  const std::string& node = known.folder.node;
   // A name that no member has may be this node's former one.
-  const auto is_reader = [&latest](const auto& member) { return member.second == latest.node; };
-  const bool is_other = latest.node != context.node && std::ranges::any_of(context.members(), is_reader);
-  if (!is_other && latest.epoch <= folder.settings.epoch) co_return std::nullopt;
-  co_return latest.node;
-}
-
-Task<Result<void>> check_majority_online(const Context& context) {
-  const std::vector<library::FileSong> no_songs;
-  KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(no_songs));
-  const auto offline = std::ranges::count(backup.nodes, false, &core::NodeHealth::counted);
-  if (2 * offline <= std::ssize(backup.nodes)) co_return Result<void>();
-  co_return core::fail(
-      core::Errc::kUnavailable,
-      core::message(
-          "folder_forget_needs_nodes",
-          "Too few nodes answer to rule out that another has taken this folder over, so its backup "
-          "stays. Start the offline nodes, or remove the dead ones with “kadenza cluster remove”."));
+  const auto is_reader = [&node](const auto& member) { return member.second == node; };
+  const bool is_other = node != context.node && std::ranges::any_of(context.members(), is_reader);
+  if (known.is_listed && (is_other || known.folder.epoch > folder.settings.epoch)) co_return node;
+  if (needed == Confirmation::kMajority && !known.has_majority) co_return no_majority();
+  if (!known.has_quorum) co_return listeners::unproven();
+  co_return std::nullopt;
 }
 
 Task<Result<file_lists::ListedFolder>> confirmed_reader(const Context& context,
                                                         file_lists::ListedFolder listed) {
-  // First, or a node that returns between the two would pass both.
-  const auto majority = co_await check_majority_online(context);
-  KADENZA_CO_TRY(auto latest, co_await latest_reader(context, std::move(listed), context.deadline()));
-  if (!majority && latest.node == context.node) co_return std::unexpected(majority.error());
-  co_return latest;
+  KADENZA_CO_TRY(const auto known, co_await look_up_reader(context, std::move(listed)));
+  if (!known.has_majority && known.folder.node == context.node) co_return no_majority();
+  co_return known.folder;
 }
 
 Task<bool> may_list_again(FolderState& folder, std::string path) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,15 +21,16 @@ core::Task<core::Result<file_lists::ListedFolder>> latest_reader(const Context& 
 /// kConflict, with the ways to give the folder up or take it back from `node`.
 core::Error takeover_error(const FolderSettings& own, const std::string& node);
 
+/// How many nodes must answer to rule a takeover out. One node of a pair is a read quorum, but no majority.
+enum class Confirmation : std::uint8_t { kReadQuorum, kMajority };
+
 /// The node that now reads the folder, if it is another. For commands that delete without scanning first,
 /// since only a scan updates FolderState::taken_over. Fails if too few nodes answer.
-core::Task<core::Result<std::optional<std::string>>> taken_over_by(const FolderState& folder);
-
-/// One node of a pair may write alone, so even a complete read on the other can miss a takeover.
-core::Task<core::Result<void>> check_majority_online(const Context& context);
+core::Task<core::Result<std::optional<std::string>>> taken_over_by(const FolderState& folder,
+                                                                   Confirmation needed);
 
 /// As latest_reader(), before the backup of a folder that this node does not read is given up. Names this
-/// node only if a majority is online.
+/// node only if a majority has answered.
 core::Task<core::Result<file_lists::ListedFolder>> confirmed_reader(const Context& context,
                                                                     file_lists::ListedFolder listed);
 
