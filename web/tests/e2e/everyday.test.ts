@@ -286,7 +286,7 @@ it('shares an album with someone who has no account, until the link is revoked',
   await friend.getByRole('dialog').getByRole('button', { name: 'Revoke' }).click();
   await friend.getByText('No links yet').waitFor();
   await page.reload();
-  await page.getByText('This link has expired or was revoked').waitFor();
+  await expect.poll(() => page.innerText('body')).toContain('This link has expired or was revoked');
   await context.close();
 });
 
