@@ -17,6 +17,7 @@
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
 #include "rules/ingest/text.hpp"
+#include "rules/scanning/file_status.hpp"
 #include "services/file_lists/shards.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/changes/audio_proof.hpp"
@@ -24,6 +25,7 @@
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/hung_paths.hpp"
 #include "services/folders/scan_progress.hpp"
 #include "services/folders/skipped_files.hpp"
 
@@ -94,9 +96,29 @@ core::Digest stream_of(const KnownFile& file) {
   return file.songs.empty() ? core::Digest{} : file.songs.front().stream;
 }
 
+/// Whether the path may have another recording than its last entry, because no scan has read it since.
+Task<bool> has_unscanned_audio(FolderState& folder, std::string path, KnownFile entry) {
+  const Context& context = folder.context;
+  const auto listed = file_on_disk(entry);
+  if (!listed || !is_recording(path, entry)) co_return false;
+  auto stat = [file = folder.absolute(path)] { return rules::scanning::regular_file_stamp(file); };
+  auto look = [&] { return unless_hung(folder.settings.path, kMountTimeout, stat); };
+  const auto stamp = co_await core::run_on(context.disk, std::move(look));
+  if (!stamp) co_return true;
+  if (!stamp->has_value() || **stamp == entry.stamp) co_return false;
+  const auto opened = co_await context.referenced_songs.open(folder.file(path), folder.settings.owner,
+                                                             context.clock.now() + kFileTimeout);
+  if (!opened) co_return true;
+  if ((*opened)->audio() == listed->audio) co_return false;
+  if (entry.suspect || entry.audio.packets == core::Digest{}) co_return true;
+  const auto audio = co_await check_audio(context, **opened, false);
+  co_return !audio || audio->packets != entry.audio.packets;
+}
+
 /// Overwriting a file is no consent to lose its audio, and neither is erasing the file that overwrote it. So
 /// of the recordings that a path has had, only its last one is deleted, with any tags. The others are left in
-/// the trash and named. That rule needs only the history, so it also holds when an erasure is repeated.
+/// the trash and named. That rule needs only the history and the disk, so it also holds when an erasure is
+/// repeated.
 class Erasure {
  public:
   Erasure(FolderState& folder, PruneRequest request) : folder_(folder), request_(std::move(request)) {}
@@ -197,7 +219,10 @@ class Erasure {
     for (const auto& [path, file] : folder_.list->known().files()) {
       if (is_target(path) && !is_displaced(path)) last[path] = file;
     }
-    for (const auto& [path, file] : last) {
+    for (const auto& entry : last) {
+      const KnownFile& file = entry.second;
+      const bool is_overwritten = co_await has_unscanned_audio(folder_, entry.first, file);
+      if (is_overwritten) continue;
       if (file.suspect && file.suspect->has_good_copy) {
         last_contents_.insert(file.suspect->hash);
       } else if (const auto held = held_file(file)) {
@@ -302,6 +327,7 @@ class Erasure {
   void name_older_version(const std::string& path, const std::string& trash_ids) {
     name(core::message("folder_erase_older_version",
                        "An earlier version of {} stays in the trash, since it may belong to another file. To "
+                       "keep it, restore it from there and give it a path that you have not erased. To "
                        "delete it too, run: kadenza trash empty {}",
                        display_path(folder_.absolute(path)), trash_ids));
   }

@@ -186,6 +186,19 @@ TEST_F(FolderChanges, AcceptingOneOfTwoEqualFilesKeepsTheOriginalOfTheOther) {
   EXPECT_FALSE(core::is_expired(hold(first_))) << "it is an earlier version of pier.mp3 too";
 }
 
+TEST_F(FolderChanges, AnErasureBeforeTheNextScanDeletesOldTagsButNoOverwrittenRecording) {
+  await(folder().stop());
+  write("pier.mp3", second_);
+  write("moss.mp3", moss_.with("TCON", "Folk"));
+  EXPECT_EQ(must(service_->erase(music_, "moss.mp3", true)).files, 1U);
+  const auto erased = must(service_->erase(music_, "pier.mp3", false));
+  EXPECT_EQ(erased.files, 0U);
+  ASSERT_EQ(erased.still_held.size(), 1U);
+  EXPECT_EQ(erased.still_held.front().id(), "folder_erase_older_version");
+  EXPECT_TRUE(core::release_of(hold(first_)));
+  EXPECT_FALSE(core::is_expired(hold(first_)));
+}
+
 TEST_F(FolderChanges, AnUnsupportedFormatIsKeptAndACompanionIsNot) {
   for (const std::string version : {"one", "other"}) {
     write("live.tta", version);
