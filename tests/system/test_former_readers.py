@@ -89,6 +89,29 @@ def test_deleted_files_and_originals_leave_the_trash_after_a_friend_forgot_the_f
     assert set(hashes(tides)) <= set(bob.blobs())
 
 
+def test_a_dead_disks_backup_leaves_the_trash_after_a_friend_forgot_the_folder(world):
+    ana, bob = world.join(), world.join()
+    files = album("Tides", 0) | {"Tides/booklet.pdf": b"booklet"}
+    back_up(ana, files)
+    ana.disk.die()
+    assert ana.disk.scan()
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    world.settle(ana)
+    world.pass_days(1)
+    wait_for_none(lambda: trash(bob), "the files are held again")
+    world.pass_days(31)
+    assert world.restored(bob, "folder", "restore", ana.disk.id) == files
+
+
+def test_a_folder_that_was_pruned_whole_can_be_forgotten_with_its_songs(world):
+    ana = world.join()
+    scan(ana, album("Tides", 0))
+    command(ana, "folder", "remove", ana.disk.root)
+    command(ana, "folder", "prune", ana.disk.id, "--all", "--yes")
+    command(ana, "folder", "remove", ana.disk.id, "--forget", "--songs", "--yes")
+    assert ana.disk.id not in said(ana, "folder", "list")
+
+
 def test_taking_a_folder_back_keeps_the_other_nodes_erasures(world):
     ana, bob = world.join(), world.join()
     back_up(ana, album("Tides", 0))

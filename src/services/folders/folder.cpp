@@ -116,8 +116,11 @@ Task<Result<void>> Folder::review_once() {
   KADENZA_CO_TRY(const auto folders,
                  co_await file_lists::listed_folders(context_.documents, context_.deadline()));
   const auto listed = std::ranges::find(folders, state_.settings.id, &file_lists::ListedFolder::id);
-  if (listed == folders.end() || listed->epoch > state_.settings.epoch)
-    co_return core::fail(core::Errc::kConflict);
+  const bool is_listed = listed != folders.end();
+  if (is_listed && listed->epoch > state_.settings.epoch) co_return core::fail(core::Errc::kConflict);
+  if (progress_.state == State::kOffline)
+    KADENZA_CO_TRY_VOID(co_await keep_offline_folder(state_, is_listed));
+  if (!is_listed) co_return core::fail(core::Errc::kConflict);
   KADENZA_CO_TRY_VOID(co_await review_overwritten(state_, progress_.problem.has_value()));
   if (progress_.problem) co_return Result<void>();
   co_return co_await review_audio(state_);

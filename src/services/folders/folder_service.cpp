@@ -651,7 +651,8 @@ Task<Result<Pruned>> FolderService::remove_songs(std::string selector, bool dry_
   SharedFileList list(context_, selector);
   KADENZA_CO_TRY_VOID(co_await list.load());
   if (!list.is_complete()) co_return incomplete_list();
-  if (list->known().files().empty()) co_return unknown_folder(selector);
+  // A folder that was pruned whole is still listed.
+  if (list->known().files().empty()) KADENZA_CO_TRY_VOID(co_await find(selector, true));
   PruneRequest request{
       .folder = selector, .whole_folder = true, .with_copies = true, .dry_run = dry_run, .songs_only = true};
   KADENZA_CO_TRY(request.owner, folder_owner(context_, ""));

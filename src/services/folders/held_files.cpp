@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <set>
 #include <system_error>
@@ -18,6 +19,7 @@
 #include "core/replace_file.hpp"
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/folders/takeover.hpp"
 #include "services/folders/walk.hpp"
 #include "services/listeners/parallel.hpp"
 
@@ -212,6 +214,26 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
   KADENZA_CO_TRY_VOID(co_await keep_forgotten_files(folder, std::move(only_in_backup)));
   KADENZA_CO_TRY_VOID(co_await mark_lost_files(folder, std::move(deleted)));
   co_return complete;
+}
+
+Task<Result<void>> keep_offline_folder(FolderState& folder, bool is_listed) {
+  const Context& context = folder.context;
+  const FolderSettings& settings = folder.settings;
+  // Without its epoch, which only a scan may record.
+  file_lists::ListedFolder own{settings.id, context.node, settings.path, settings.owner};
+  KADENZA_CO_TRY(const auto latest, co_await latest_reader(context, own, context.deadline()));
+  if (latest.epoch != settings.epoch) co_return Result<void>();
+  std::vector<library::FileSong> files;
+  file_lists::FileVisitor note = [&files](const std::string& path, const KnownFile& file) {
+    if (has_hold(path)) std::ranges::copy(holds_of(file), std::back_inserter(files));
+  };
+  KADENZA_CO_TRY_VOID(
+      co_await file_lists::visit_files(context.documents, settings.id, std::move(note), context.deadline()));
+  if (!is_listed && !files.empty()) {
+    own.epoch = settings.epoch;
+    KADENZA_CO_TRY_VOID(co_await file_lists::list_folder(context.documents, own, context.deadline()));
+  }
+  co_return co_await keep_forgotten_files(folder, std::move(files));
 }
 
 Task<Result<void>> take_holds(FolderState& folder) {

@@ -42,6 +42,9 @@ core::Task<core::Result<void>> mark_lost_files(FolderState& folder,
 /// Queues every present file of the saved list. False if parts of the list may be missing, or if another
 /// node has taken the folder over.
 core::Task<core::Result<bool>> queue_all_holds(FolderState& folder);
+/// For an offline folder, whose files cannot be queued: takes them out of the trash and lists the folder
+/// again if another node has forgotten it. The backup may be their only copy.
+core::Task<core::Result<void>> keep_offline_folder(FolderState& folder, bool is_listed);
 /// Creates one batch of queued holds. The batch leaves the queue even on failure.
 core::Task<core::Result<void>> take_holds(FolderState& folder);
 
