@@ -83,6 +83,17 @@ void MemoryReferences::set_offline(const std::filesystem::path& /*folder*/, bool
   if (store_.watcher_.references_changed) store_.watcher_.references_changed();
 }
 
+/// A simulated node has one folder, and records no sizes.
+Task<Result<std::vector<services::blobs::Reference>>> MemoryReferences::references_in(
+    std::filesystem::path folder) {
+  KADENZA_CO_TRY_VOID(store_.alive());
+  std::vector<services::blobs::Reference> references;
+  for (const auto& [audio, paths] : store_.disk_.references_) {
+    for (const std::string& path : paths) references.push_back({audio, 0, {folder, path}});
+  }
+  co_return references;
+}
+
 Task<Result<void>> MemoryReferences::forget(FolderFile file, core::Digest audio) {
   KADENZA_CO_TRY_VOID(store_.alive());
   auto& references = store_.disk_.references_;

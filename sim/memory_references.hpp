@@ -35,6 +35,8 @@ class MemoryReferences final : public services::library::FileReferences {
   core::Task<core::Result<void>> flush() override { co_return core::Result<void>(); }
   core::Task<core::Result<void>> move(FolderFile from, FolderFile to, core::Digest audio) override;
   void set_offline(const std::filesystem::path& folder, bool offline) override;
+  core::Task<core::Result<std::vector<services::blobs::Reference>>> references_in(
+      std::filesystem::path folder) override;
   std::set<std::string> take_failed_files(const std::filesystem::path& /*folder*/) override { return {}; }
   core::Task<core::Result<void>> forget(FolderFile file, core::Digest audio) override;
   services::blobs::ReferenceState state(const core::Digest& audio) const override;

@@ -63,6 +63,34 @@ def test_a_node_that_may_have_missed_a_takeover_keeps_a_removed_folders_backup(w
     assert not trash(ana)
 
 
+def test_a_node_that_may_have_missed_a_takeover_keeps_the_songs_of_a_node_that_left(world):
+    world.common_options = []
+    cleo, bob, ana = world.join(), world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    world.settle(ana)
+    world.stop(ana)
+    command(cleo, "cluster", "remove", ana.name, "--yes")
+    world.stop(bob)
+    give_up = ("folder", "remove", ana.disk.id, "--forget", "--songs", "--yes")
+    assert cleo.cli(*give_up, "--data", cleo.data).returncode == 3
+    assert not trash(cleo)
+    world.start(bob)
+    command(cleo, *give_up)
+    assert trash(cleo)
+
+
+def test_a_former_reader_stores_the_files_that_its_successor_lacks(world):
+    ana, bob = world.join(), world.join()
+    tides = album("Tides", 0)
+    back_up(ana, tides)
+    bob.disk.write("Tides/1.mp3", tides["Tides/1.mp3"])
+    bob.disk.write("Tides/2.mp3", album("Other", 10)["Other/1.mp3"])
+    command(bob, "folder", "add", bob.disk.root, "--id", ana.disk.id)
+    wait_backed_up(bob)
+    command(ana, "folder", "remove", ana.disk.root)
+    wait_for_none(lambda: set(hashes(tides)) - set(ana.blobs()), "it no longer counts the removed folder's files")
+
+
 def test_a_removed_node_gives_up_nothing_of_its_folder(world):
     bob, ana = world.join(), world.join()
     back_up(ana, album("Tides", 0))

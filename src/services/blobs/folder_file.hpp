@@ -5,6 +5,8 @@
 #include <filesystem>
 #include <string>
 
+#include "core/ids.hpp"
+
 /// Value types for files that are read in place from a library folder instead of from the blob store.
 namespace kadenza::services::blobs {
 
@@ -14,6 +16,13 @@ struct FolderFile {
   std::string path;              ///< relative to it; any bytes
 
   friend bool operator==(const FolderFile&, const FolderFile&) = default;
+};
+
+/// A file that had this hash and size when it was read.
+struct Reference {
+  core::Digest digest;
+  std::uint64_t size = 0;
+  FolderFile file;
 };
 
 /// Whether a blob can be read from a library folder.

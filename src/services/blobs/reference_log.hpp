@@ -13,13 +13,6 @@
 
 namespace kadenza::services::blobs {
 
-/// A file that had this hash and size when it was read.
-struct Reference {
-  core::Digest digest;
-  std::uint64_t size = 0;
-  FolderFile file;
-};
-
 /// The append-only file of references (docs/reference/formats/folders.md). An entry is named by its offset.
 /// Calls block. The caller serialises add(), remove() and sync(); read() may run beside them.
 class ReferenceLog {

@@ -301,6 +301,24 @@ Result<void> ReferenceStore::flush() {
   return log_.sync();
 }
 
+Result<std::vector<Reference>> ReferenceStore::references_in(const std::filesystem::path& folder) const {
+  std::vector<std::uint64_t> offsets;
+  {
+    const std::lock_guard lock(mutex_);
+    const auto found = folders_.find(folder);
+    if (found == folders_.end()) return {};
+    for (const auto& [digest, entry] : entries_) {
+      if (entry.folder == &found->second) offsets.push_back(entry.offset);
+    }
+  }
+  std::vector<Reference> references;
+  for (const auto offset : offsets) {
+    KADENZA_TRY(auto reference, log_.read(offset));
+    references.push_back(std::move(reference));
+  }
+  return references;
+}
+
 ReferenceState ReferenceStore::state(const core::Digest& digest) const {
   const std::lock_guard lock(mutex_);
   auto state = ReferenceState::kNone;

@@ -76,6 +76,7 @@ class ReferenceStore {
   core::Result<void> move(const core::Digest& digest, const FolderFile& from, const FolderFile& to);
   core::Result<void> remove(const core::Digest& digest, const FolderFile& file);
   core::Result<void> flush();
+  core::Result<std::vector<Reference>> references_in(const std::filesystem::path& folder) const;
   /// Gives files that were found changed or gone another chance if they have changed again.
   void recheck();
   /// Reads chunks [first, first + count) of each of the record's files from its disk. Those that differ, are

@@ -535,6 +535,14 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
     return forget_references(state, files[index].first, files[index].second);
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(forget)));
+  // After a takeover the list describes the other node's disk, and may lack files of this one.
+  const std::filesystem::path root = state.settings.path;
+  KADENZA_CO_TRY(const auto unlisted, co_await context_.referenced_songs.references_in(root));
+  listeners::IndexedJob forget_unlisted = [&](std::size_t index) {
+    return context_.referenced_songs.forget(unlisted[index].file, unlisted[index].digest,
+                                            context_.deadline());
+  };
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(unlisted.size(), std::move(forget_unlisted)));
   KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.flush());
   context_.referenced_songs.set_offline(state.settings.path, false);
   auto settings = state.settings;
@@ -546,6 +554,7 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
 }
 
 Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forget) {
+  if (forget) KADENZA_CO_TRY_VOID(co_await restores_->await_inheritance());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (selector.empty()) co_return unknown_folder(selector);
   if (forget) KADENZA_CO_TRY_VOID(context_.check_writable());
@@ -638,6 +647,7 @@ Task<Result<void>> FolderService::forget_folder(FoundFolder found) {
 }
 
 Task<Result<Pruned>> FolderService::remove_songs(std::string selector, bool dry_run) {
+  KADENZA_CO_TRY_VOID(co_await restores_->await_inheritance());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (selector.empty() || selector.contains('/')) {
     co_return core::fail(

@@ -80,6 +80,12 @@ Task<Result<KnownReader>> look_up_reader(const Context& context, file_lists::Lis
   co_return known;
 }
 
+/// A name that no member has may be this node's former one.
+bool is_other_member(const Context& context, const std::string& node) {
+  const auto has_name = [&node](const auto& member) { return member.second == node; };
+  return node != context.node && std::ranges::any_of(context.members(), has_name);
+}
+
 std::unexpected<core::Error> no_majority() {
   return core::fail(
       core::Errc::kUnavailable,
@@ -127,9 +133,7 @@ Task<Result<std::optional<std::string>>> taken_over_by(const FolderState& folder
   own.id = folder.settings.id;
   KADENZA_CO_TRY(const auto known, co_await look_up_reader(context, std::move(own)));
   const std::string& node = known.folder.node;
-  // A name that no member has may be this node's former one.
-  const auto is_reader = [&node](const auto& member) { return member.second == node; };
-  const bool is_other = node != context.node && std::ranges::any_of(context.members(), is_reader);
+  const bool is_other = is_other_member(context, node);
   if (known.is_listed && (is_other || known.folder.epoch > folder.settings.epoch)) co_return node;
   if (needed == Confirmation::kMajority && !known.has_majority) co_return no_majority();
   if (!known.has_quorum) co_return listeners::unproven();
@@ -139,7 +143,7 @@ Task<Result<std::optional<std::string>>> taken_over_by(const FolderState& folder
 Task<Result<file_lists::ListedFolder>> confirmed_reader(const Context& context,
                                                         file_lists::ListedFolder listed) {
   KADENZA_CO_TRY(const auto known, co_await look_up_reader(context, std::move(listed)));
-  if (!known.has_majority && known.folder.node == context.node) co_return no_majority();
+  if (!known.has_majority && !is_other_member(context, known.folder.node)) co_return no_majority();
   co_return known.folder;
 }
 

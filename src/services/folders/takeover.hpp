@@ -30,7 +30,7 @@ core::Task<core::Result<std::optional<std::string>>> taken_over_by(const FolderS
                                                                    Confirmation needed);
 
 /// As latest_reader(), before the backup of a folder that this node does not read is given up. Names this
-/// node only if a majority has answered.
+/// node, or one that has left, only if a majority has answered.
 core::Task<core::Result<file_lists::ListedFolder>> confirmed_reader(const Context& context,
                                                                     file_lists::ListedFolder listed);
 

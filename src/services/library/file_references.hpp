@@ -58,6 +58,8 @@ class FileReferences {
   virtual core::Task<core::Result<void>> flush() = 0;
   virtual core::Task<core::Result<void>> move(blobs::FolderFile from, blobs::FolderFile to,
                                               core::Digest audio) = 0;
+  virtual core::Task<core::Result<std::vector<blobs::Reference>>> references_in(
+      std::filesystem::path folder) = 0;
   virtual void set_offline(const std::filesystem::path& folder, bool offline) = 0;
   virtual std::set<std::string> take_failed_files(const std::filesystem::path& folder) = 0;
   /// Removes the reference to this file. Song records are not changed.

@@ -268,6 +268,11 @@ Task<Result<void>> LocalReferences::forget(blobs::FolderFile file, core::Digest 
   co_return co_await core::run_on(waiters(), std::move(work));
 }
 
+Task<Result<std::vector<blobs::Reference>>> LocalReferences::references_in(std::filesystem::path folder) {
+  auto work = [&] { return library_.reference_store->references_in(folder); };
+  co_return co_await core::run_on(waiters(), std::move(work));
+}
+
 std::set<std::string> LocalReferences::take_failed_files(const std::filesystem::path& folder) {
   return library_.reference_store->take_failed_files(folder);
 }

@@ -29,6 +29,8 @@ class LocalReferences final : public FileReferences {
   core::Task<core::Result<void>> move(blobs::FolderFile from, blobs::FolderFile to,
                                       core::Digest audio) override;
   void set_offline(const std::filesystem::path& folder, bool offline) override;
+  core::Task<core::Result<std::vector<blobs::Reference>>> references_in(
+      std::filesystem::path folder) override;
   std::set<std::string> take_failed_files(const std::filesystem::path& folder) override;
   core::Task<core::Result<void>> forget(blobs::FolderFile file, core::Digest audio) override;
   blobs::ReferenceState state(const core::Digest& audio) const override;

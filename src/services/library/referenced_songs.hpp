@@ -113,6 +113,9 @@ class ReferencedSongs {
   /// Whether some file is referenced for this audio. Never blocks. A known file for which it is false, as
   /// after the loss of the data folder, has to be added again.
   virtual bool is_referenced(const core::Digest& audio) const = 0;
+  /// The files of the folder that this node counts as its copies, whatever the file list says.
+  virtual core::Task<core::Result<std::vector<blobs::Reference>>> references_in(
+      std::filesystem::path folder) = 0;
 
   /// Records that a file was moved or renamed. Reads nothing. kNotFound if `from` is not referenced.
   virtual core::Task<core::Result<void>> move(FolderFile from, FolderFile to, core::Digest audio) = 0;

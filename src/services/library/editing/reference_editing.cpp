@@ -312,6 +312,9 @@ class FolderSongs final : public ReferencedSongs {
   Task<Result<void>> forget(FolderFile file, core::Digest audio, core::Deadline deadline) override {
     return forget_file(*node_, std::move(file), audio, deadline);
   }
+  Task<Result<std::vector<blobs::Reference>>> references_in(std::filesystem::path folder) override {
+    return references().references_in(std::move(folder));
+  }
   std::set<std::string> take_failed_files(const std::filesystem::path& folder) override {
     return references().take_failed_files(folder);
   }
