@@ -15,7 +15,8 @@ pytestmark = pytest.mark.timeout(600)
 
 def take_over(node, former):
     shutil.copytree(former.disk.root, node.disk.root, dirs_exist_ok=True)
-    command(node, "folder", "add", node.disk.root, "--id", former.disk.id)
+    added = command(node, "folder", "add", node.disk.root, "--id", former.disk.id)
+    assert "problem" not in added, added
 
 
 def miss_takeover(world):
@@ -89,6 +90,22 @@ def test_a_former_reader_stores_the_files_that_its_successor_lacks(world):
     wait_backed_up(bob)
     command(ana, "folder", "remove", ana.disk.root)
     wait_for_none(lambda: set(hashes(tides)) - set(ana.blobs()), "it no longer counts the removed folder's files")
+
+
+def test_a_former_reader_with_a_dead_disk_leaves_its_successors_options(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    shutil.copytree(ana.disk.root, bob.disk.root, dirs_exist_ok=True)
+    ana.disk.die()
+    bob.disk.write("Private/memo.mp3", album("Memo", 10)["Memo/1.mp3"])
+    command(bob, "folder", "add", bob.disk.root, "--id", ana.disk.id, "--exclude", "Private")
+    wait_backed_up(bob)
+    command(ana, "folder", "remove", ana.disk.id)
+    world.replace_data(bob, as_successor=True)
+    assert "not restored yet" in said(bob, "folder", "remove", ana.disk.id, "--forget", "--yes")
+    bob.disk.id, bob.disk.must_add = ana.disk.id, True
+    wait_for_none(bob.disk.scan, "the new machine reads the folder")
+    assert "Private/memo.mp3" not in bob.disk.status()
 
 
 def test_a_removed_node_gives_up_nothing_of_its_folder(world):

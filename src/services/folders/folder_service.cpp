@@ -522,7 +522,10 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   const auto withdrawn = co_await folder->old_tags().set_consent(false);
   co_await folder->stop();
   KADENZA_CO_TRY_VOID(withdrawn);
-  if (state.settings.browsable && !state.taken_over)
+  // The shared options are those of the folder's reader, and an offline folder's scans notice no takeover.
+  const auto reader = co_await taken_over_by(state, Confirmation::kMajority);
+  const bool is_taken_over = state.taken_over || (reader && reader->has_value());
+  if (state.settings.browsable && !is_taken_over)
     KADENZA_CO_TRY_VOID(co_await set_browsable(context_, state.settings.id, false));
   auto clear = [&state] { state.cache.clear(); };
   co_await core::run_on(context_.blocking, std::move(clear));
@@ -548,7 +551,7 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   auto settings = state.settings;
   settings.removed = true;
   settings.browsable = false;
-  if (state.listed) (void)co_await share_options(context_, settings);
+  if (state.listed && reader && !is_taken_over) (void)co_await share_options(context_, settings);
   KADENZA_CO_TRY_VOID(co_await restores_->drop(settings.id));
   co_return co_await store(std::move(settings));
 }
