@@ -3,9 +3,10 @@
 import re
 
 import pytest
+from cluster import base32
 from fixtures import mp3
 from retention.pool import FLAC_MD5, digest
-from retention.world import command, trash, wait_for_none
+from retention.world import command, control, trash, wait_for_none
 from test_folder_backup import said
 from test_folder_changes import long_flac, retagged
 from test_holds import album, back_up, hashes, scan
@@ -82,3 +83,14 @@ def test_an_erasure_deletes_a_flacs_old_tags_but_no_recording_with_only_the_same
     assert "folder_erase_older_version" in [one["message_id"] for one in result["still_held"]], result
     wait_for_none(lambda: set(map(digest, erased)) & set(bob.blobs()), "the erased versions are freed")
     assert digest(song) in bob.blobs()
+
+
+def test_an_erasure_right_after_an_overwrite_leaves_the_song_in_the_trash(world):
+    ana, bob = world.join(), world.join()
+    tides = album("Tides", 0)
+    back_up(ana, tides)
+    ana.disk.write("Tides/1.mp3", mp3.tune(9, title="Memo", artist="Ana"))
+    result = control(ana, "folder.erase", folder=ana.disk.id, path_base32=base32(b"Tides/1.mp3"))
+    assert "folder_erase_older_version" in [one["message_id"] for one in result["still_held"]], result
+    world.settle(ana)
+    assert tides["Tides/1.mp3"] in world.restored(bob, "trash", "restore", "--folder", ana.disk.id).values()

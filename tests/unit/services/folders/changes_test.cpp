@@ -191,10 +191,7 @@ TEST_F(FolderChanges, AnErasureBeforeTheNextScanDeletesOldTagsButNoOverwrittenRe
   write("pier.mp3", second_);
   write("moss.mp3", moss_.with("TCON", "Folk"));
   EXPECT_EQ(must(service_->erase(music_, "moss.mp3", true)).files, 1U);
-  const auto erased = must(service_->erase(music_, "pier.mp3", false));
-  EXPECT_EQ(erased.files, 0U);
-  ASSERT_EQ(erased.still_held.size(), 1U);
-  EXPECT_EQ(erased.still_held.front().id(), "folder_erase_older_version");
+  EXPECT_EQ(must(service_->erase(music_, "pier.mp3", false)).files, 0U);
   EXPECT_TRUE(core::release_of(hold(first_)));
   EXPECT_FALSE(core::is_expired(hold(first_)));
 }
@@ -212,11 +209,15 @@ TEST_F(FolderChanges, AnUnsupportedFormatIsKeptAndACompanionIsNot) {
 TEST_F(FolderChanges, TheReviewTakesBackWhatWasReleasedWithoutProof) {
   overwrite("pier.mp3", retagged_);
   overwrite("pier.mp3", second_);
+  await(folder().stop());  // its own review may begin at any time
   release_without_proof(first_, retagged_);
   release_without_proof(retagged_, second_);
   EXPECT_FALSE(may_expire(first_) || may_expire(retagged_));
+  must(folder().state().list.save());
   move("pier.mp3", "moved.mp3");
+  restart();
   scan();
+  await(folder().stop());
   must(review_overwritten(folder().state()));
   EXPECT_THAT(originals("moved.mp3"), ElementsAre(hash(retagged_)));
   EXPECT_TRUE(core::is_active_hold(hold(retagged_)));

@@ -152,6 +152,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
                     .users = [this] { return Names{admin_.key()}; },
                     .evict = [this](const core::Song& row) { evicted_.insert(row.audio); },
                     .first_admin = [this] { return admin_.key(); }};
+    context.read_majority = read_majority_;
     service_ = FolderService::open(std::move(context), configured).value();
     service_->start();
   }
@@ -336,6 +337,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
   const Path music_ = home_.path() / "Music";
   std::atomic<bool> has_holds_ = true;  ///< the cluster has feature level 8
   std::set<core::Digest> evicted_;
+  decltype(Context::read_majority) read_majority_;  ///< for the next start()
   FolderTime time_;
   testing::FakeAccounts accounts_;
   core::SeededRandom random_{1};

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -360,6 +361,31 @@ TEST_F(Holds, AFormerReaderThatOverwroteTheTakeoverCannotForgetTheFolder) {
   file_lists::FileList list(*store_, settings.id);
   must(list.load(kNoDeadline));
   EXPECT_NE(list.known().find("One/01.mp3"), nullptr);
+}
+
+TEST_F(Holds, ForgettingAFolderNeedsAMajorityWhoseOwnCopiesHaveNoTakeover) {
+  const auto others = std::make_shared<listeners::Store::Read>();
+  read_majority_ = [others](std::string /*name*/,
+                            core::Deadline /*deadline*/) -> core::Task<listeners::Store::Read> {
+    co_return *others;
+  };
+  restart();
+  write_album("One", "One", 1);
+  add();
+
+  others->complete = false;
+  const auto in_minority = await(service_->remove(music_, true));
+  ASSERT_FALSE(in_minority);
+  EXPECT_EQ(in_minority.error().code, core::Errc::kUnavailable);
+
+  others->complete = true;
+  others->document.fields.put("reader/1", "successor", {1, 99});
+  const auto taken_over = await(service_->remove(music_, true));
+  ASSERT_FALSE(taken_over);
+  EXPECT_EQ(taken_over.error().code, core::Errc::kConflict);
+
+  others->document = {};
+  EXPECT_TRUE(await(service_->remove(music_, true)));
 }
 
 TEST_F(Holds, AFormerReaderTakesNoHoldsAgainBeforeItsNextScan) {
