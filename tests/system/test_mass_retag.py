@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A retag of everything costs the owner no space, and fits on a friend's small disk and in his memory."""
 import re
+import time
 from pathlib import Path
 
 import pytest
 from retention.pool import digest, flac
 from retention.world import Refused, command, control, items, trash, wait_for_none
 from test_holds import album, back_up, check_restore, hashes, scan, wait_equal
+
+FIRST_PASS_SECONDS = 2  # of drop-old-tags, after a start
 
 
 def status(node):
@@ -144,7 +147,11 @@ def test_a_consent_that_waits_for_a_node_covers_no_later_retag(world):
     command(ana, "folder", "drop-old-tags", "--yes")
     marker = ana.data / "folders" / f"{ana.disk.id}.drop-old-tags"
     wait_for_none(lambda: not marker.read_text(), "the backup has caught up")
+    world.stop(ben, kill=True)
     restart(world, ana)
+    time.sleep(3 * FIRST_PASS_SECONDS)  # a pass that rightly does nothing leaves no trace to wait for
+    assert is_dropping(ana), "the consent has ended because no friend answered"
+    world.start(ben)
     back_up(ana, album("Tides", 100, genre="Mistake"))
     world.start(cleo)
     wait_for_none(lambda: is_dropping(ana), "the consent ends")

@@ -149,7 +149,10 @@ Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey() {
     if (!active.contains(latest)) return true;
     counted_.bytes += version.size;
     const auto copies = backup.files[active.at(latest)].copies;
-    if (!is_superseded && copies == 0) return true;
+    if (!is_superseded && copies == 0) {
+      awaits_replica_ = awaits_replica_ || !backup.complete;
+      return true;
+    }
     counted_.expendable_bytes += version.size;
     const bool is_basis = !is_superseded && copies < copies_wanted;
     awaits_replica_ = awaits_replica_ || is_basis;
@@ -183,6 +186,7 @@ Task<void> OldTags::run(HasCaughtUp has_caught_up) {
   co_await load();
   core::Duration pause{};
   core::Instant due{};
+  bool is_retry = false;
   for (auto request = requests_; !folder_.stopping;) {
     co_await context_.timers.sleep_until(context_.clock.now() + kOldTagsPause.first);
     if (!consent_ || (request == requests_ && context_.clock.now() < due)) continue;
@@ -192,11 +196,15 @@ Task<void> OldTags::run(HasCaughtUp has_caught_up) {
     if (is_last_pass && !caught_up_) co_await note_caught_up(request);
     auto versions = co_await survey();
     Result<std::uint64_t> expired = core::fail(core::Errc::kUnavailable);
+    const std::size_t wanted = versions ? versions->size() : 0;
     if (versions) expired = co_await expire(std::move(*versions));
     pause = expired.value_or(0) > 0 ? core::Duration() : kOldTagsPause.next(pause);
     if (expired.value_or(0) > 0) advanced_ = context_.clock.now();
     due = std::max(counted_until_, context_.clock.now() + pause);
     if (!is_last_pass || awaits_replica_ || !expired || request != requests_) continue;
+    // The guard also refuses a version if the replica restarts while it verifies the later one.
+    is_retry = *expired < wanted && (*expired > 0 || !is_retry);
+    if (is_retry) continue;
     const auto ended = co_await set_consent(false);
     if (!ended) core::log::warn("{}: {}", folder_.settings.path, ended.error().detail);
   }
