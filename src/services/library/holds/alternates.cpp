@@ -50,6 +50,20 @@ Task<Result<std::vector<Song>>> restored_alternates(const Editing& editing, core
   co_return restored;
 }
 
+Task<Result<void>> restore_hold_record(const Editing& editing, Song hold) {
+  const auto here = co_await editing.songs.record(hold.id);
+  if (here || core::release_of(hold) || hold.source) co_return Result<void>();
+  KADENZA_CO_TRY(const auto rows, co_await rows_with_audio(editing, hold.audio));
+  for (const Song& row : rows) {
+    const auto other = co_await editing.songs.record(row.id);
+    if (!other || (*other)->song.audio != hold.audio) continue;
+    core::SongRecord record{core::as_stored(hold), (*other)->chunks, {}};
+    (void)co_await editing.songs.adopt(std::move(record));
+    break;
+  }
+  co_return Result<void>();
+}
+
 Task<Result<Song>> replace_with_kept_file(const Editing& editing, Song song, Song kept, core::Principal by,
                                           Displaced displaced, core::Deadline deadline) {
   RangeReader read = [&editing, &kept, deadline](core::ByteRange range) {

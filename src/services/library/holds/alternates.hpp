@@ -24,6 +24,9 @@ core::Task<core::Result<core::Song>> hold_of(const Editing& editing, core::Song 
 /// Returns the alternates that went to the trash with the song, amended to be active again.
 core::Task<core::Result<std::vector<core::Song>>> restored_alternates(const Editing& editing,
                                                                       core::SongId song);
+/// The records of an active hold may all have been lost with a disk. Stores one again if another record keeps
+/// its file on this node.
+core::Task<core::Result<void>> restore_hold_record(const Editing& editing, core::Song hold);
 
 /// Where a song's audio goes when other audio takes its place.
 enum class Displaced : std::uint8_t { kTrash, kAlternate };

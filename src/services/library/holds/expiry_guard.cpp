@@ -8,6 +8,7 @@
 
 #include "core/holds.hpp"
 #include "core/planted_bugs.hpp"
+#include "services/library/holds/alternates.hpp"
 
 namespace kadenza::services::library {
 
@@ -46,21 +47,6 @@ bool ends_by_command(const Overwrite& last) {
   return end->cause == Release::Cause::kForgotten || end->proof != Release::Proof::kNone ||
          (end->cause == Release::Cause::kPruned && core::is_expired(last.successor) &&
           !last.successor.missing);
-}
-
-/// The records of a hold may all have been lost with a disk, while another record still keeps its file.
-Task<Result<void>> restore_hold_record(const Editing& editing, Song hold) {
-  const auto here = co_await editing.songs.record(hold.id);
-  if (here || core::release_of(hold) || hold.source) co_return Result<void>();
-  KADENZA_CO_TRY(const auto rows, co_await rows_with_audio(editing, hold.audio));
-  for (const Song& row : rows) {
-    const auto other = co_await editing.songs.record(row.id);
-    if (!other || (*other)->song.audio != hold.audio) continue;
-    core::SongRecord record{core::as_stored(hold), (*other)->chunks, {}};
-    (void)co_await editing.songs.adopt(std::move(record));
-    break;
-  }
-  co_return Result<void>();
 }
 
 }  // namespace

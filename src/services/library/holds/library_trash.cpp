@@ -109,6 +109,20 @@ Task<Result<Trashed>> find_trashed(const Editing& editing, core::SongId id) {
   co_return found;
 }
 
+/// Any record of the hold's file will do: when that one expires, its node stores a record for the hold.
+Task<Result<bool>> confirm_held_file(const Editing& editing, Song hold, core::Deadline deadline) {
+  bool confirmed = co_await editing.replication.confirm(hold, deadline);
+  if (confirmed) co_return true;
+  KADENZA_CO_TRY_VOID(co_await restore_hold_record(editing, hold));
+  KADENZA_CO_TRY(const auto rows, co_await rows_with_audio(editing, hold.audio));
+  for (const Song& row : rows) {
+    if (row.id == hold.id || core::is_expired(row)) continue;
+    confirmed = co_await editing.replication.confirm(row, deadline);
+    if (confirmed) break;
+  }
+  co_return confirmed;
+}
+
 /// Returns the bytes that this frees: none while the file is kept for another reason.
 Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, core::Principal by,
                                        core::Deadline deadline, bool force) {
@@ -218,7 +232,9 @@ Task<Result<Song>> LibraryTrash::restore(core::SongId id, core::Principal by, co
     KADENZA_CO_TRY(found, co_await find_trashed(*editing_, id));
     const auto active = with_release(*editing_, found.row, std::nullopt);
     bool confirmed = false;
-    if (found.entry.song) confirmed = co_await editing_->replication.confirm(active, deadline);
+    if (found.entry.song) {
+      KADENZA_CO_TRY(confirmed, co_await confirm_held_file(*editing_, active, deadline));
+    }
     if (!confirmed) {
       co_return core::fail(
           Errc::kUnavailable,

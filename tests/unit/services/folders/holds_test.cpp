@@ -131,6 +131,23 @@ TEST_F(Holds, AFileThatIsReplacedASecondTimeGetsThirtyDaysAgain) {
   EXPECT_TRUE(plays("Pier", third_));
 }
 
+TEST_F(Holds, AReplacedFileWhoseRecordWasLostIsRestoredFromAnotherRecord) {
+  const auto pier = upload(first_);
+  replace(pier.id, second_);
+  const auto replaced = entries().at(0).id;
+  auto other = *must(library_->songs().record(replaced));
+  other.song = pier;
+  other.song.id = upload(other_).id;
+  other = core::song_hold(other);
+  ASSERT_TRUE(await(library_->songs().adopt(other)));
+  must(library_->songs().remove(replaced, hash(first_)));
+
+  must(trash().restore(replaced, admin_, kNoDeadline));
+  must(library_->songs().remove(other.song.id, hash(first_)));
+  must(trash().choose_alternate(pier.id, hash(first_), admin_, kNoDeadline));
+  EXPECT_TRUE(plays("Pier", first_));
+}
+
 TEST_F(Holds, ARemovalAndItsExpiryLeaveOtherAudioAlone) {
   const auto pier = upload(first_);
   change<core::Correction::Remove>(pier.id);
