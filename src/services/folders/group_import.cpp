@@ -9,6 +9,7 @@
 
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
+#include "core/holds.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
 #include "rules/ingest/file_roles.hpp"
@@ -411,9 +412,16 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
   overrides.previous = previous;
   KADENZA_CO_TRY(auto outcome, co_await opened.add(std::move(overrides), deadline));
 
-  // A file that returns after a prune brings its song back. A first scan leaves removed songs alone.
-  const bool has_returned = previous.empty() && !scan_.walk.is_first();
-  if (outcome.song.removed && has_returned && !restore) {
+  // A file that returns after a prune brings its song back. A first scan leaves other removed songs alone.
+  bool has_returned = outcome.song.removed && previous.empty() && !restore;
+  if (has_returned && scan_.walk.is_first()) {
+    KADENZA_CO_TRY(const auto rows, co_await context_.referenced_songs.rows_with(opened.audio()));
+    const auto id = core::Hold{outcome.song.id, folder_.settings.id}.id(opened.audio());
+    const auto hold = std::ranges::find(rows, id, &core::Song::id);
+    const auto release = hold != rows.end() ? core::release_of(*hold) : std::nullopt;
+    has_returned = release && release->cause == core::Release::Cause::kPruned;
+  }
+  if (has_returned) {
     auto restored = co_await add_in_place(file, song, opened, true);
     if (restored) co_return restored;
   }

@@ -133,6 +133,17 @@ TEST_F(FolderScan, ADamagedFileIsPrunedAndBringsItsSongBackWhenRepaired) {
   EXPECT_TRUE(plays("One 2", one[1]));
 }
 
+TEST_F(FolderScan, AFolderThatIsAddedAgainBringsBackOnlyTheSongsThatWerePruned) {
+  write_album("One", "One");
+  add();
+  must(service_->remove(music_, false));
+  EXPECT_EQ(prune({.all = true}).removed, 2U);
+  const auto two = write_album("Two", "Two");
+  must(library_->editor()->correct({upload(two[0]).id, core::Correction::Remove(), admin_}, kNoDeadline));
+  add();
+  EXPECT_THAT(titles(), ElementsAre("One 1", "One 2", "Two 2"));
+}
+
 TEST_F(FolderScan, PruneTakesStoredFilesOnlyOnRequestAndLeavesUploadedSongs) {
   const auto one = write_album("One", "One", 3);
   upload(one[0], "uploader");
