@@ -94,3 +94,24 @@ def test_an_erasure_right_after_an_overwrite_leaves_the_song_in_the_trash(world)
     assert "folder_erase_older_version" in [one["message_id"] for one in result["still_held"]], result
     world.settle(ana)
     assert tides["Tides/1.mp3"] in world.restored(bob, "trash", "restore", "--folder", ana.disk.id).values()
+
+
+@pytest.mark.parametrize("earlier", [{}, {"Tides/notes.txt": b"notes"}], ids=["new", "edited"])
+def test_a_file_that_is_erased_before_its_scan_stays_out_after_a_move(world, earlier):
+    ana = world.join()
+    scan(ana, album("Tides", 0) | earlier)
+    (ana.disk.root / "Tides/notes.txt").write_bytes(b"private")
+    command(ana, "folder", "erase", ana.disk.root / "Tides/notes.txt", "--yes")
+    (ana.disk.root / "Tides").rename(ana.disk.root / "Waves")
+    wait_for_none(lambda: "Waves/notes.txt is left out" not in said(ana, "folder", "scan"), "it is recognised")
+    assert "Waves/notes.txt" not in ana.disk.status()
+
+
+def test_an_erasure_warns_of_files_that_only_the_backup_has(world):
+    ana, _ = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    dry_run = ("folder", "erase", ana.disk.root / "Tides", "--dry-run")
+    assert "only copy" not in said(ana, *dry_run)
+    (ana.disk.root / "Tides/2.mp3").unlink()
+    scan(ana, {})
+    assert f"only copy: 1, such as {ana.disk.root}/Tides/2.mp3" in said(ana, *dry_run)

@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from kadenza import wait_until
-from retention.world import Refused, command, control, trash, wait_for_none
+from retention.world import Refused, command, control, items, trash, wait_for_none
 from test_folder_backup import said, wait_backed_up
 from test_folders import folder
 from test_holds import album, back_up, hashes, scan
@@ -142,6 +142,7 @@ def test_a_dead_disks_backup_leaves_the_trash_after_a_friend_forgot_the_folder(w
     assert ana.disk.scan()
     command(bob, "folder", "remove", ana.disk.id, "--forget")
     world.settle(ana)
+    assert ana.cli_json("trash", "empty", "--yes")["files"] == 0
     world.pass_days(1)
     wait_for_none(lambda: trash(bob), "the files are held again")
     world.pass_days(31)
@@ -167,3 +168,15 @@ def test_taking_a_folder_back_keeps_the_other_nodes_erasures(world):
     command(ana, "folder", "add", ana.disk.root, "--id", ana.disk.id)
     ana.disk.scan(full=True)
     assert sorted(ana.disk.status()) == ["Tides/2.mp3", "Tides/3.mp3"]
+
+
+def test_a_folder_that_was_pruned_whole_plays_when_it_is_added_again(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, tides := album("Tides", 0))
+    command(ana, "folder", "remove", ana.disk.root)
+    command(ana, "folder", "prune", ana.disk.id, "--all", "--yes")
+    ana.cli_json("trash", "empty", "--yes")
+    command(ana, "folder", "add", ana.disk.root)
+    wait_backed_up(ana)
+    world.settle(ana)
+    assert {bob.audio(song["id"]).content for song in items(bob, "/songs")} == set(tides.values())

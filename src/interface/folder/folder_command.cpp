@@ -306,8 +306,9 @@ ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options
                            text_of(folder, "id"));
     } else {
       console.out << trf(
-          "The node no longer reads {}; its files were not changed. Songs without another copy "
-          "are missing until you add it again, or remove them with “kadenza folder prune {}”.",
+          "The node no longer reads {}; its files were not changed. If another node has taken it over, you "
+          "are done. Otherwise, songs without another copy are missing until you add it again, or remove "
+          "them with “kadenza folder prune {}”.",
           text_of(folder, "path"), text_of(folder, "id"));
     }
     console.out << '\n';
@@ -424,6 +425,7 @@ void print_erased(const boost::json::value& answer, std::ostream& out) {
       << '\n';
   for (const auto& holder : list_of(answer, "still_held"))
     out << printable(translated(core::message_in(holder))) << '\n';
+  print_warnings(answer, out);
 }
 
 core::Result<boost::json::value> erase_place(const CommandLine& line, const FolderOptions& options,

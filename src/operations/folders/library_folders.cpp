@@ -569,6 +569,7 @@ LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
   boost::json::object answer{
       {"erased", erased.files}, {"bytes", erased.bytes}, {"complete", erased.complete}, {"dry_run", dry_run}};
   answer["still_held"] = messages_json(erased.still_held);
+  answer["warnings"] = messages_json(erased.warnings);
   co_return answer;
 }
 

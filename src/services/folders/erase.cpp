@@ -4,10 +4,13 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "core/amendments.hpp"
@@ -96,14 +99,25 @@ core::Digest stream_of(const KnownFile& file) {
   return file.songs.empty() ? core::Digest{} : file.songs.front().stream;
 }
 
+bool exists_on_disk(const std::string& file) {
+  std::error_code ignored;
+  return std::filesystem::exists(file, ignored);
+}
+
+/// None if the folder's mount hangs.
+template <class T>
+Task<std::optional<T>> probe_path(FolderState& folder, std::string path, T (*probe)(const std::string&)) {
+  auto call = [file = folder.absolute(path), probe] { return probe(file); };
+  auto look = [&] { return unless_hung(folder.settings.path, kMountTimeout, call); };
+  co_return co_await core::run_on(folder.context.disk, std::move(look));
+}
+
 /// Whether the path may have another recording than its last entry, because no scan has read it since.
 Task<bool> has_unscanned_audio(FolderState& folder, std::string path, KnownFile entry) {
   const Context& context = folder.context;
   const auto listed = file_on_disk(entry);
   if (!listed || !is_recording(path, entry)) co_return false;
-  auto stat = [file = folder.absolute(path)] { return rules::scanning::regular_file_stamp(file); };
-  auto look = [&] { return unless_hung(folder.settings.path, kMountTimeout, stat); };
-  const auto stamp = co_await core::run_on(context.disk, std::move(look));
+  const auto stamp = co_await probe_path(folder, path, rules::scanning::regular_file_stamp);
   if (!stamp) co_return true;
   if (!stamp->has_value() || **stamp == entry.stamp) co_return false;
   const auto opened = co_await context.referenced_songs.open(folder.file(path), folder.settings.owner,
@@ -129,7 +143,12 @@ class Erasure {
     name_other_paths();
     KADENZA_CO_TRY_VOID(co_await spare_ambiguous_versions());
     KADENZA_CO_TRY_VOID(co_await spare_last_backups());
-    if (!request_.dry_run) KADENZA_CO_TRY_VOID(co_await prune());
+    if (request_.dry_run) warn_of_only_copies();
+    std::set<core::Digest> announced;
+    if (!request_.dry_run) {
+      announced = co_await unscanned_contents();
+      KADENZA_CO_TRY_VOID(co_await prune());
+    }
     for (const auto& entry : overwritten_) KADENZA_CO_TRY_VOID(co_await leave_in_trash(entry.second));
     KADENZA_CO_TRY(folders_, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
     for (const core::Digest& file : files_) {
@@ -139,7 +158,8 @@ class Erasure {
     if (request_.dry_run) co_return result_;
     KADENZA_CO_TRY_VOID(co_await expire());
     for (const core::Digest& file : files_) co_await evict_file(context_, file);
-    KADENZA_CO_TRY_VOID(co_await announce_erased(context_, files_));
+    announced.insert(files_.begin(), files_.end());
+    KADENZA_CO_TRY_VOID(co_await announce_erased(context_, announced));
     if (!result_.complete) co_return result_;  // the next try finds the file by its versions
     file_lists::VersionFilter erased = [this](const std::string& path, const KnownFile& file) {
       return is_target(path) || is_earlier_name(file);
@@ -253,10 +273,41 @@ class Erasure {
     // The second pass finds the earlier names of what the first one found.
     for (int pass = 0; pass < 2; ++pass) KADENZA_CO_TRY_VOID(co_await visit_history(note));
     if (found) co_return Result<void>();
+    // The next scan would back it up, so it still has to be excluded.
+    const auto is_new = co_await probe_path(folder_, request_.within, exists_on_disk);
+    if (is_new.value_or(false)) co_return Result<void>();
     co_return core::fail(core::Errc::kNotFound,
                          core::message("folder_erase_not_listed",
                                        "The backup does not have {}. See “kadenza folder status --files”.",
                                        display_path(folder_.absolute(request_.within))));
+  }
+
+  /// What the erased paths have that no scan has read. A scan recognises a moved file by its content.
+  Task<std::set<core::Digest>> unscanned_contents() {
+    std::map<std::string, rules::ingest::FileStamp> listed{{request_.within, {}}};
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (is_target(path) && !is_displaced(path)) listed[path] = file.stamp;
+    }
+    std::set<core::Digest> contents;
+    for (const auto& entry : listed) {
+      const auto stamp = co_await probe_path(folder_, entry.first, rules::scanning::regular_file_stamp);
+      if (!stamp || !stamp->has_value() || **stamp == entry.second) continue;
+      const auto hash = co_await hash_file(folder_, entry.first, **stamp);
+      if (hash) contents.insert(*hash);
+    }
+    co_return contents;
+  }
+
+  void warn_of_only_copies() {
+    std::vector<std::string> gone;
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (is_target(path) && !is_displaced(path) && file.deleted) gone.push_back(path);
+    }
+    if (gone.empty()) return;
+    result_.warnings.push_back(core::message(
+        "folder_erase_only_copies",
+        "Files that are no longer in the folder, so that this may delete their only copy: {}, such as {}.",
+        gone.size(), display_path(folder_.absolute(gone.front()))));
   }
 
   void name(const core::Message& holder) {
@@ -419,8 +470,9 @@ class Erasure {
       const auto node =
           other != folders_.end() ? other->node : core::release_of(row).value_or(core::Release()).host;
       name(core::message("folder_erase_other_folder",
-                         "The folder {} of the node {} has the same file. Erase it there too.", hold->folder,
-                         node));
+                         "The folder {} of the node {} has the same file, which keeps its backup. Only if "
+                         "its owner wants no backup either, erase it there too.",
+                         hold->folder, node));
     } else if (is_own_song && row.removed) {
       doomed_.push_back(row.id);
     } else if (row.removed || core::release_of(row)) {

@@ -214,12 +214,11 @@ std::vector<Song> Editor::set_field(std::vector<Song> songs, std::string_view fi
 Editor::Songs Editor::restore(std::vector<Song> songs, core::Deadline deadline) {
   for (const auto& song : songs) {
     if (core::is_expired(song)) {
-      co_return core::fail(
-          Errc::kConflict,
-          core::message(
-              "removed_audio_expired",
-              "the audio of \"{}\" was deleted {} days after its removal; upload the file with --restore",
-              song.tags.title, core::kRetention.count()));
+      co_return core::fail(Errc::kConflict,
+                           core::message("removed_audio_expired",
+                                         "the audio of \"{}\" was deleted from the trash, which keeps it for "
+                                         "up to {} days; upload the file with --restore",
+                                         song.tags.title, core::kRetention.count()));
     }
     // A replica that confirms a restored row applies it, so all songs of an album are checked first.
     if (songs.size() == 1) continue;

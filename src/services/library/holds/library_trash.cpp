@@ -123,17 +123,32 @@ Task<Result<bool>> confirm_held_file(const Editing& editing, Song hold, core::De
   co_return confirmed;
 }
 
+/// Only a folder's own node may shorten the time that its files have in the trash.
+Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& entry, bool force) {
+  const core::Release& release = entry.release;
+  if (entry.foreign) {
+    return core::fail(Errc::kForbidden,
+                      core::message("trash_entry_foreign",
+                                    "It is from another member's folder, or another member has forgotten its "
+                                    "folder. Only the node that read the file until it went to the trash can "
+                                    "empty it; if there is none, wait for its expiry."));
+  }
+  // Only the folder's node names the owner. It takes such files back within a day.
+  const bool forgotten_by_other = release.cause == Cause::kForgotten && release.by.empty() &&
+                                  release.folder_node && release.folder_node == editing.replication.node();
+  if (force || !forgotten_by_other) return {};
+  return core::fail(Errc::kConflict,
+                    core::message("trash_kept_forgotten",
+                                  "The node {} has forgotten a folder of this node, and this may be the "
+                                  "file's only copy. To delete it anyway, run: kadenza trash empty {}",
+                                  release.host, entry.id.text()));
+}
+
 /// Returns the bytes that this frees: none while the file is kept for another reason.
 Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, core::Principal by,
                                        core::Deadline deadline, bool force) {
   KADENZA_CO_TRY(auto found, co_await find_trashed(editing, id));
-  if (found.entry.foreign) {
-    co_return core::fail(
-        Errc::kForbidden,
-        core::message(
-            "trash_entry_foreign",
-            "It is from another member's folder. Empty it on that member's node, or wait for its expiry."));
-  }
+  KADENZA_CO_TRY_VOID(check_may_empty(editing, found.entry, force));
   if (found.entry.release.cause == Cause::kUnlisted) {
     // Its song may have been restored on a node whose rows have not arrived here.
     KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(*found.entry.song, deadline));
