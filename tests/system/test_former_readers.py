@@ -180,3 +180,23 @@ def test_a_folder_that_was_pruned_whole_plays_when_it_is_added_again(world):
     wait_backed_up(ana)
     world.settle(ana)
     assert {bob.audio(song["id"]).content for song in items(bob, "/songs")} == set(tides.values())
+
+
+def test_a_first_scan_says_how_to_bring_back_a_song_that_a_friend_pruned(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, tides := album("Tides", 0))
+    command(ana, "folder", "remove", ana.disk.root)
+    command(ana, "folder", "prune", ana.disk.id, "--all", "--yes")
+    world.settle(ana)
+    shutil.copytree(ana.disk.root, bob.disk.root, dirs_exist_ok=True)
+    assert "kadenza upload --restore" in said(bob, "folder", "add", bob.disk.root)
+    bob.cli_json("upload", "--restore", bob.disk.root / "Tides")
+    assert sorted(song["audio_hash"] for song in items(bob, "/songs")) == hashes(tides)
+
+
+def test_a_former_reader_passes_no_restore_test(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    take_over(bob, ana)
+    wait_until(lambda: "taken this folder over" in said(ana, "folder", "scan", "--full"), "it learns of it", 120)
+    assert "taken this folder over" in said(ana, "folder", "verify")

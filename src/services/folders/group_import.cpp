@@ -30,6 +30,7 @@ using rules::ingest::KnownFile;
 
 constexpr std::uint64_t kHeadBytes = 32U << 10U, kTailBytes = 4U << 10U, kMoreBytes = 64U << 10U;
 constexpr std::uint64_t kImagePieceBytes = 1U << 20U;
+constexpr std::size_t kRemovedSongWarningsMax = 10;
 constexpr std::size_t kPicturesKeptMax = 4;
 
 /// The range to read next. It grows each round, and extends backwards near the end of the file, where parsers
@@ -420,6 +421,13 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
     const auto hold = std::ranges::find(rows, id, &core::Song::id);
     const auto release = hold != rows.end() ? core::release_of(*hold) : std::nullopt;
     has_returned = release && release->cause == core::Release::Cause::kPruned;
+    if (!has_returned && scan_.walk.warnings.size() < kRemovedSongWarningsMax) {
+      scan_.walk.warnings.push_back(
+          core::message("folder_song_stays_removed",
+                        "The song of {} was removed from the library earlier, and stays removed. To bring it "
+                        "back, run “kadenza upload --restore” on the file or its album.",
+                        display_path(folder_.absolute(file.path))));
+    }
   }
   if (has_returned) {
     auto restored = co_await add_in_place(file, song, opened, true);

@@ -129,6 +129,8 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
                                              RestoreTestRequest request) {
   const Context& context = folder.context;
   const std::string id = folder.settings.id;
+  // Its list then describes the other node's disk.
+  if (folder.taken_over) co_return std::unexpected(*folder.taken_over);
   if (!context.referenced_songs.has_holds()) {
     co_return core::fail(core::Errc::kUnavailable,
                          core::message("restore_test_needs_upgrade",
