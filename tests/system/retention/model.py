@@ -165,6 +165,9 @@ class Model:
         """These were only in one data folder. The next one starts to count the days of the trash anew."""
         for claim in claims:
             claim.until = claim.audio_until = self.day
+            if claim.folder:  # its earlier tags may now be the recording's last backup, which does not expire
+                folder = self.folders[claim.folder]
+                folder.history |= folder.ever & {(claim.path, one) for one in folder.retags(claim.file)}
         self.unwanted.clear()
 
     def expire_without_proof(self, upgraded):

@@ -189,7 +189,8 @@ def bring_back(run, node, song, file, path):
 
     if healthy and any(claim.song == song for claim in claims):
         wait_for_none(request, f"{file} comes back")
-        assert any(file in files for files in run.look(node).values()), f"no song has {file}"
+        # If the song follows a retag at once, the file is its alternate only when a replica has the new one.
+        wait_for_none(lambda: not any(file in files for files in run.look(node).values()), f"a song has {file}")
     else:
         request()
 
