@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "core/sha256.hpp"
+#include "fork.hpp"
 #include "store_folder.hpp"
 
 namespace kadenza::services::blobs {
@@ -48,7 +49,8 @@ TEST_F(CrashTest, KilledStoresKeepWhatTheyAcknowledgedAndShowNothingHalf) {
   for (unsigned round = 0; round < 12; ++round) {
     int ends[2];
     ASSERT_EQ(::pipe(ends), 0);
-    const pid_t child = ::fork();
+    const pid_t child = fork_single_threaded();
+    ASSERT_NE(child, -1);
     if (child == 0) {
       ::close(ends[0]);
       store_until_killed(root_, ends[1], 100'000 * round);

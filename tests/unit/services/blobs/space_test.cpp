@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "fork.hpp"
 #include "store_folder.hpp"
 
 namespace kadenza::services::blobs {
@@ -136,7 +137,8 @@ TEST_F(FullDiskTest, ARewriteMayBorrowHalfOfTheReserve) {
 using FileSizeLimitTest = StoreFolder;
 
 TEST_F(FileSizeLimitTest, AFailingWriteLeavesNothingBehind) {
-  const pid_t child = ::fork();
+  const pid_t child = fork_single_threaded();
+  ASSERT_NE(child, -1);
   if (child == 0) {
     ::signal(SIGXFSZ, SIG_IGN);
     const rlimit limit{1'000'000, 1'000'000};
