@@ -190,8 +190,8 @@ std::optional<core::Message> reason_to_keep(const boost::json::value& entry, boo
   if (core::json_flag(entry, "foreign")) {
     return core::message(
         "trash_entry_foreign",
-        "It is from another member's folder, or another member has forgotten its folder. Only the node that "
-        "read the file until it went to the trash can empty it; if there is none, wait for its expiry.");
+        "It is from another member's folder, so only that member's node can empty it. If you removed the "
+        "folder and another member has forgotten it, wait until the file expires.");
   }
   if (named || text_of(entry, "cause") != "unlisted") return std::nullopt;
   return core::message("trash_kept_unlisted",
@@ -331,7 +331,8 @@ void add_trash_command(CommandLine& line) {
 
   auto* empty = command("empty", tr("Delete files from every node now; asks first"), run_trash_empty);
   empty->footer(
-      tr("Without ids, it skips an old version whose newer one has no backup yet.\nA file that you name "
+      tr("Without ids, it skips an old version whose newer one has no backup yet,\nand the files of your "
+         "folder if another member has forgotten it.\nA file that you name "
          "is deleted without that check."));
   empty->add_option("ID", options->ids, tr("Ids from kadenza trash list (default: all)"));
   empty->add_flag("--yes", options->confirmed, tr("Do not ask"));

@@ -143,7 +143,7 @@ class Erasure {
     name_other_paths();
     KADENZA_CO_TRY_VOID(co_await spare_ambiguous_versions());
     KADENZA_CO_TRY_VOID(co_await spare_last_backups());
-    if (request_.dry_run) warn_of_only_copies();
+    if (request_.dry_run) co_await warn_of_only_copies();
     std::set<core::Digest> announced;
     if (!request_.dry_run) {
       announced = co_await unscanned_contents();
@@ -298,16 +298,22 @@ class Erasure {
     co_return contents;
   }
 
-  void warn_of_only_copies() {
+  /// Checks the disk, since the list knows neither of a dead disk nor of deletions after the last scan.
+  Task<void> warn_of_only_copies() {
+    std::vector<std::string> listed;
     std::vector<std::string> gone;
     for (const auto& [path, file] : folder_.list->known().files()) {
-      if (is_target(path) && !is_displaced(path) && file.deleted) gone.push_back(path);
+      if (is_target(path) && !is_displaced(path)) (file.deleted ? gone : listed).push_back(path);
     }
-    if (gone.empty()) return;
-    result_.warnings.push_back(core::message(
-        "folder_erase_only_copies",
-        "Files that are no longer in the folder, so that this may delete their only copy: {}, such as {}.",
-        gone.size(), display_path(folder_.absolute(gone.front()))));
+    for (const std::string& path : listed) {
+      const auto exists = co_await probe_path(folder_, path, exists_on_disk);
+      if (!exists.value_or(false)) gone.push_back(path);
+    }
+    if (gone.empty()) co_return;
+    result_.warnings.push_back(
+        core::message("folder_erase_only_copies",
+                      "Files missing from the folder: {}, such as {}. The backup may be their only copy.",
+                      gone.size(), display_path(folder_.absolute(gone.front()))));
   }
 
   void name(const core::Message& holder) {
@@ -367,9 +373,8 @@ class Erasure {
     spare_shared(others);
     for (const OtherVersion& other : others) {
       if (files_.contains(other.file.audio) || related.erase(other.file.audio) == 0) continue;
-      KADENZA_CO_TRY(const auto rows, co_await context_.referenced_songs.rows_with(other.file.audio));
-      const auto hold = std::ranges::find(rows, hold_id(folder_, other.file), &core::Song::id);
-      if (hold == rows.end() || hold->missing || core::is_expired(*hold)) continue;
+      KADENZA_CO_TRY(const auto hold, co_await find_hold(folder_, other.file));
+      if (!hold || hold->missing || core::is_expired(*hold)) continue;
       if (core::release_of(*hold)) name_older_version(other.path, hold->id.text());
     }
     co_return Result<void>();

@@ -17,6 +17,7 @@
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -30,7 +31,6 @@ using rules::ingest::KnownFile;
 
 constexpr std::uint64_t kHeadBytes = 32U << 10U, kTailBytes = 4U << 10U, kMoreBytes = 64U << 10U;
 constexpr std::uint64_t kImagePieceBytes = 1U << 20U;
-constexpr std::size_t kRemovedSongWarningsMax = 10;
 constexpr std::size_t kPicturesKeptMax = 4;
 
 /// The range to read next. It grows each round, and extends backwards near the end of the file, where parsers
@@ -416,13 +416,12 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
   // A file that returns after a prune brings its song back. A first scan leaves other removed songs alone.
   bool has_returned = outcome.song.removed && previous.empty() && !restore;
   if (has_returned && scan_.walk.is_first()) {
-    KADENZA_CO_TRY(const auto rows, co_await context_.referenced_songs.rows_with(opened.audio()));
-    const auto id = core::Hold{outcome.song.id, folder_.settings.id}.id(opened.audio());
-    const auto hold = std::ranges::find(rows, id, &core::Song::id);
-    const auto release = hold != rows.end() ? core::release_of(*hold) : std::nullopt;
+    const library::FileSong held{outcome.song.id, opened.audio(), found.size};
+    KADENZA_CO_TRY(const auto hold, co_await find_hold(folder_, held));
+    const auto release = hold ? core::release_of(*hold) : std::nullopt;
     has_returned = release && release->cause == core::Release::Cause::kPruned;
-    if (!has_returned && scan_.walk.warnings.size() < kRemovedSongWarningsMax) {
-      scan_.walk.warnings.push_back(
+    if (!has_returned) {
+      scan_.walk.warn(
           core::message("folder_song_stays_removed",
                         "The song of {} was removed from the library earlier, and stays removed. To bring it "
                         "back, run “kadenza upload --restore” on the file or its album.",

@@ -55,9 +55,8 @@ void queue_work(FolderState& folder, const std::string& path, const KnownFile& f
 Task<Result<void>> keep_forgotten_files(const FolderState& folder, std::vector<library::FileSong> files) {
   auto& songs = folder.context.referenced_songs;
   for (const library::FileSong& file : files) {
-    KADENZA_CO_TRY(const auto rows, co_await songs.rows_with(file.audio));
-    const auto hold = std::ranges::find(rows, hold_id(folder, file), &core::Song::id);
-    if (hold == rows.end() || core::is_expired(*hold)) continue;
+    KADENZA_CO_TRY(const auto hold, co_await find_hold(folder, file));
+    if (!hold || core::is_expired(*hold)) continue;
     const auto release = core::release_of(*hold);
     if (release && release->cause == core::Release::Cause::kForgotten)
       KADENZA_CO_TRY_VOID(co_await songs.keep(folder.settings.id, file));
@@ -95,6 +94,13 @@ Task<Result<std::size_t>> hold_all_lists(const Context& context) {
 
 core::SongId hold_id(const FolderState& folder, const library::FileSong& file) {
   return core::Hold{file.id, folder.settings.id}.id(file.audio);
+}
+
+Task<Result<std::optional<core::Song>>> find_hold(const FolderState& folder, library::FileSong file) {
+  KADENZA_CO_TRY(auto rows, co_await folder.context.referenced_songs.rows_with(file.audio));
+  const auto hold = std::ranges::find(rows, hold_id(folder, file), &core::Song::id);
+  if (hold == rows.end()) co_return std::optional<core::Song>();
+  co_return std::optional(std::move(*hold));
 }
 
 std::optional<library::FileSong> file_on_disk(const KnownFile& file) {

@@ -15,6 +15,9 @@
 namespace kadenza::services::folders {
 
 core::SongId hold_id(const FolderState& folder, const library::FileSong& file);
+/// The row of that hold, even if it is released or expired.
+core::Task<core::Result<std::optional<core::Song>>> find_hold(const FolderState& folder,
+                                                              library::FileSong file);
 /// As held_file(), but the damaged version of a suspect file.
 std::optional<library::FileSong> file_on_disk(const rules::ingest::KnownFile& file);
 /// The results of held_file() and file_on_disk().

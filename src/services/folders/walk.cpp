@@ -81,7 +81,7 @@ class Walker {
     walk_.unreachable.insert(path);
     // inotify does not report that a disk is mounted again, so poll.
     if (walk_.cached_directories.contains(path) || hung_.contains(absolute(path))) walk_.unwatched = true;
-    if (walk_.warnings.size() < kWalkWarningsMax) walk_.warnings.push_back(warning);
+    walk_.warn(warning);
   }
 
   core::Result<void> skip(const std::string& path, const core::Message& why) {
@@ -346,6 +346,10 @@ bool is_within(std::string_view path, const PathSet& directories) {
 bool is_below(std::string_view path, std::string_view directory) {
   return path.starts_with(directory) &&
          (path.size() == directory.size() || directory.ends_with('/') || path[directory.size()] == '/');
+}
+
+void Walk::warn(const core::Message& warning) {
+  if (warnings.size() < kWalkWarningsMax) warnings.push_back(warning);
 }
 
 bool Walk::is_gone(std::string_view file) const {

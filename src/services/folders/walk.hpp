@@ -59,6 +59,8 @@ struct Walk {
   std::vector<core::Message> warnings;
   bool has_audio = false;  ///< among the visited files, or hidden by an exclusion
 
+  /// Keeps only the first few.
+  void warn(const core::Message& warning);
   bool is_gone(std::string_view file) const;
   /// The root enters the cache only when a scan has ended.
   bool is_first() const { return !cached_directories.contains(""); }

@@ -127,11 +127,12 @@ Task<Result<bool>> confirm_held_file(const Editing& editing, Song hold, core::De
 Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& entry, bool force) {
   const core::Release& release = entry.release;
   if (entry.foreign) {
-    return core::fail(Errc::kForbidden,
-                      core::message("trash_entry_foreign",
-                                    "It is from another member's folder, or another member has forgotten its "
-                                    "folder. Only the node that read the file until it went to the trash can "
-                                    "empty it; if there is none, wait for its expiry."));
+    return core::fail(
+        Errc::kForbidden,
+        core::message(
+            "trash_entry_foreign",
+            "It is from another member's folder, so only that member's node can empty it. If you removed the "
+            "folder and another member has forgotten it, wait until the file expires."));
   }
   // Only the folder's node names the owner. It takes such files back within a day.
   const bool forgotten_by_other = release.cause == Cause::kForgotten && release.by.empty() &&
