@@ -106,14 +106,16 @@ core::Result<void> GenreRows::settle() {
 core::Result<void> GenreRows::look_again(std::int64_t genre) {
   std::optional<core::Song> lead;
   {
-    Query songs(writing_.connection,
-                "SELECT " KADENZA_SONG_COLUMNS
-                " FROM song_lists CROSS JOIN songs ON songs.position = song_lists.position "
-                "WHERE song_lists.list = ?1",
-                songs_of_genre(genre));
-    while (songs.step()) {
-      KADENZA_TRY(auto row, read_song(songs));
-      if (!lead || is_older(row.item, *lead)) lead = std::move(row.item);
+    // No song of the genre is older than its previous lead.
+    Query oldest(writing_.connection,
+                 "SELECT " KADENZA_SONG_COLUMNS
+                 " FROM songs CROSS JOIN song_lists ON list = ?1 AND song_lists.position = songs.position "
+                 "WHERE first_stored >= (SELECT lead_time FROM genres WHERE genre = ?2) "
+                 "ORDER BY first_stored, id LIMIT 1",
+                 songs_of_genre(genre), genre);
+    if (oldest.step()) {
+      KADENZA_TRY(auto row, read_song(oldest));
+      lead = std::move(row.item);
     }
   }
   if (!lead) return core::fail(core::Errc::kCorrupted, "a genre's row in library.db has no songs");

@@ -15,8 +15,8 @@ namespace kadenza::services::catalogue {
 /// Genres by key, each once, without those that normalise to nothing.
 std::vector<std::pair<std::string, std::string>> keyed(const std::vector<std::string>& genres);
 
-/// Keeps the table of genres, and the lists of their songs and albums. settle() looks at all songs of a genre
-/// when the one that named it has gone.
+/// Keeps the table of genres, and the lists of their songs and albums. The oldest song names a genre, and
+/// settle() finds its successor by index: a folder's retag removes the oldest song in every transaction.
 class GenreRows {
  public:
   explicit GenreRows(Writing& writing) : writing_(writing) {}

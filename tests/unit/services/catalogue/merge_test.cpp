@@ -94,6 +94,24 @@ TEST(Merge, SaysWhatLostAndWhatWinsAgainstAGivenRow) {
   EXPECT_EQ(node.rows.song(first.id).value(), first);
 }
 
+TEST(Merge, RetaggingTheOldestSongOfAGenreReadsOnlyTheNextOldest) {
+  const std::vector songs{sample_song({.title = "A", .artist = "A", .genres = {"rock"}}, 1000),
+                          sample_song({.title = "B", .artist = "B", .genres = {"Jazz"}}, 2000),
+                          sample_song({.title = "C", .artist = "C", .genres = {"Rock"}}, 3000),
+                          sample_song({.title = "D", .artist = "D", .genres = {"ROCK"}}, 4000)};
+  Node node(songs);
+  Connection other(node.folder.path() / "library.db", Connection::Mode::kReadWrite, 64);
+  Query(other, "UPDATE songs SET song = x'00' WHERE id = ?1", songs.back().id).run();  // fails if it is read
+
+  auto retagged = songs.front();
+  ++retagged.generation;
+  retagged.tags.genres = {"Jazz"};
+  ASSERT_TRUE(node.rows.merge(std::vector{retagged}));
+  const auto rock = node.rows.genres({}).value().items.at(1);
+  EXPECT_EQ(rock.name, "Rock");
+  EXPECT_EQ(rock.song_count, 2U);
+}
+
 TEST(Merge, RowsOfTheSameMillisecondGoByTheirAudio) {
   Node node;
   auto a = sample_song({.title = "Song", .artist = "Artist"}, 1000);
