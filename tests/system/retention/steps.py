@@ -544,12 +544,13 @@ def release_everything(run, random):
 def empty_earlier_versions(run):
     """A replica that never got a folder's later file keeps the one that it has as `unlisted` when the song expires."""
     node = run.world.nodes[0]
-    retagged = {file for folder in run.model.folders.values() for _, file in folder.ever if folder.was_retagged(file)}
+    earlier = {file for folder in run.model.folders.values() for path, file in folder.ever
+               if folder.was_retagged(file) or any(path == at and file != repaired for at, repaired in folder.undone)}
 
     def empty_the_rest():
         for entry in trash(node):
-            if entry["cause"] == "unlisted" and pool()[entry["hash"]] in retagged:
+            if entry["cause"] == "unlisted" and pool()[entry["hash"]] in earlier:
                 empty_entry(run, node, {}, entry)
-        return run.copies(retagged)
+        return run.copies(earlier)
 
     wait_for_none(empty_the_rest, "the earlier versions are freed")
