@@ -114,6 +114,7 @@ def test_an_erasure_warns_of_files_that_only_the_backup_has(world):
     assert "only copy" not in said(ana, *dry_run)
     (ana.disk.root / "Tides/2.mp3").unlink()
     scan(ana, {})
-    assert f"1, such as {ana.disk.root}/Tides/2.mp3. The backup may be their only copy" in said(ana, *dry_run)
+    warning = f"missing from the folder: 1, such as {ana.disk.root}/Tides/2.mp3. The backup may be their only copy"
+    assert warning in said(ana, *dry_run)
     ana.disk.root.rename(ana.disk.root.with_name("unplugged"))
-    assert "missing from the folder: 3" in said(ana, *dry_run)
+    assert "missing from the folder: 3, such as" in said(ana, *dry_run)
