@@ -20,14 +20,16 @@ using core::Result;
 
 /// A piece on its way, shared by the stream and the coroutine that fetches it.
 struct RemoteAudioStream::Pending {
-  Pending(const asio::any_io_executor& executor, std::shared_ptr<RemoteSongs> source, core::ByteRange what)
-      : songs(std::move(source)), range(what), done(executor, 1) {
+  Pending(const asio::any_io_executor& executor, std::shared_ptr<RemoteSongs> source, core::ByteRange what,
+          core::Deadline by)
+      : songs(std::move(source)), range(what), deadline(by), done(executor, 1) {
     songs->read_ahead() += range.length;
   }
   ~Pending() { songs->read_ahead() -= range.length; }
 
   const std::shared_ptr<RemoteSongs> songs;
   const core::ByteRange range;
+  const core::Deadline deadline;
   core::Duration took{};
   asio::experimental::channel<void(boost::system::error_code, Result<Piece>)> done;
   asio::cancellation_signal cancel;
@@ -46,13 +48,33 @@ RemoteAudioStream::RemoteAudioStream(std::shared_ptr<RemoteSongs> songs,
 }
 
 RemoteAudioStream::~RemoteAudioStream() {
-  for (const auto& pending : pending_) pending->cancel.emit(asio::cancellation_type::terminal);
+  reset_read_ahead();
 }
 
 core::Task<Result<std::size_t>> RemoteAudioStream::read(std::span<std::uint8_t> out,
                                                         core::Deadline deadline) {
   if (left_.length == 0 || out.empty()) co_return std::size_t{0};
   const auto executor = co_await asio::this_coro::executor;
+  fetch_ahead(executor, deadline);
+  while (!current_) {
+    const auto pending = pending_.front();
+    Result<Piece> piece = co_await pending->done.async_receive(asio::use_awaitable);
+    pending_.pop_front();
+    if (piece) {
+      adapt_to(*pending);
+      current_ = std::move(*piece);
+      break;
+    }
+    reset_read_ahead();
+    // Read-ahead has the deadline of the read that started it, and may have failed during a pause. Only a
+    // fetch that had all of this read's time ends the stream.
+    if (pending->deadline >= deadline) co_return std::unexpected(std::move(piece).error());
+    fetch_ahead(executor, deadline);
+  }
+  co_return take(out);
+}
+
+void RemoteAudioStream::fetch_ahead(const asio::any_io_executor& executor, core::Deadline deadline) {
   while (ahead() < ahead_allowed() && next_fetch_ < left_.offset + left_.length) {
     if (songs_->read_ahead() >= kAheadBudget) {
       if (current_ || !pending_.empty()) break;
@@ -60,7 +82,7 @@ core::Task<Result<std::size_t>> RemoteAudioStream::read(std::span<std::uint8_t> 
     }
     const auto wanted = std::min({piece_size_, link_limit_ / 4, left_.offset + left_.length - next_fetch_});
     const auto range = whole_chunks({next_fetch_, wanted}, record_->song.size);
-    auto& pending = pending_.emplace_back(std::make_shared<Pending>(executor, songs_, range));
+    auto& pending = pending_.emplace_back(std::make_shared<Pending>(executor, songs_, range, deadline));
     auto fetch = [pending, songs = songs_, record = record_, range, deadline]() -> core::Task<void> {
       const auto began = songs->clock().now();
       auto piece = co_await songs->fetch(record, range, deadline);
@@ -71,22 +93,13 @@ core::Task<Result<std::size_t>> RemoteAudioStream::read(std::span<std::uint8_t> 
     next_fetch_ += range.length;
     piece_size_ = std::min(piece_size_ * 2, kPieceMax);
   }
-  if (!current_) {
-    const auto pending = pending_.front();
-    Result<Piece> piece = co_await pending->done.async_receive(asio::use_awaitable);
-    pending_.pop_front();
-    if (!piece) {
-      // The byte that was reached is where the caller may open the song again.
-      next_fetch_ = left_.offset / core::kChunkBytes * core::kChunkBytes;
-      for (const auto& later : std::exchange(pending_, {})) {
-        later->cancel.emit(asio::cancellation_type::terminal);
-      }
-      co_return std::unexpected(std::move(piece).error());
-    }
-    adapt_to(*pending);
-    current_ = std::move(*piece);
-  }
-  co_return take(out);
+}
+
+void RemoteAudioStream::reset_read_ahead() {
+  for (const auto& pending : std::exchange(pending_, {}))
+    pending->cancel.emit(asio::cancellation_type::terminal);
+  next_fetch_ = left_.offset / core::kChunkBytes * core::kChunkBytes;
+  link_limit_ = kAheadMin;
 }
 
 std::uint64_t RemoteAudioStream::ahead() const {
@@ -101,7 +114,7 @@ std::uint64_t RemoteAudioStream::ahead_allowed() const {
 void RemoteAudioStream::adapt_to(const Pending& fetched) {
   constexpr auto kSlowFetch = std::chrono::milliseconds(1500);
   const auto limit = fetched.took > kSlowFetch ? ahead_allowed() / 2 : link_limit_ + fetched.range.length;
-  link_limit_ = std::clamp<std::uint64_t>(limit, 2 * core::kChunkBytes, kAheadMax);
+  link_limit_ = std::clamp<std::uint64_t>(limit, kAheadMin, kAheadMax);
 }
 
 std::size_t RemoteAudioStream::take(std::span<std::uint8_t> out) {

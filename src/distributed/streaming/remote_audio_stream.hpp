@@ -19,6 +19,7 @@ namespace kadenza::distributed::streaming {
 class RemoteAudioStream final : public core::AudioStream {
  public:
   static constexpr std::uint64_t kPieceMax = 4 * core::kChunkBytes;
+  static constexpr std::uint64_t kAheadMin = 2 * core::kChunkBytes;
   static constexpr std::uint64_t kAheadMax = 4 * kPieceMax;
   /// How far ahead is fetched before the listener has taken anything; it grows by twice what was taken.
   static constexpr std::uint64_t kAheadAtFirst = kPieceMax;
@@ -34,6 +35,9 @@ class RemoteAudioStream final : public core::AudioStream {
 
  private:
   struct Pending;
+  void fetch_ahead(const boost::asio::any_io_executor& executor, core::Deadline deadline);
+  /// Cancels all fetches; the next ones are small and begin at the listener's position.
+  void reset_read_ahead();
   std::uint64_t ahead() const;
   std::uint64_t ahead_allowed() const;
   void adapt_to(const Pending& fetched);

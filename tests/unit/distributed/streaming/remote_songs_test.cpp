@@ -299,6 +299,56 @@ TEST_F(RemoteSongsTest, AHolderThatComesBackInTimeEndsTheWait) {
   expect_all_plays();
 }
 
+/// The listener has the first chunk, and the read-ahead, which may take 10 s, finds no node online.
+class StalledReadAhead : public RemoteSongsTest {
+ public:
+  StalledReadAhead() {
+    set_outage(true);
+    EXPECT_TRUE(read());
+  }
+
+  void set_outage(bool gone) {
+    for (auto& [id, node] : replicas.holders) node.gone = gone;
+  }
+  Result<std::size_t> read() {
+    std::vector<std::uint8_t> buffer(core::kChunkBytes);
+    auto got = wait(stream->read(buffer, engine.now() + 10s));
+    buffer.resize(got.value_or(0));
+    heard.insert(heard.end(), buffer.begin(), buffer.end());
+    return got;
+  }
+  void expect_rest_plays() {
+    while (heard.size() < replicas.audio.size()) ASSERT_GT(read().value_or(0), 0U) << "at " << heard.size();
+    EXPECT_EQ(heard, replicas.audio);
+  }
+
+  std::unique_ptr<core::AudioStream> stream = *wait(open({0, replicas.audio.size()}, never));
+  std::vector<std::uint8_t> heard;
+};
+
+TEST_F(StalledReadAhead, AnOutageThatEndsDuringAPauseIsNotNoticed) {
+  engine.run_for(20s);
+  set_outage(false);
+  expect_rest_plays();
+}
+
+TEST_F(StalledReadAhead, ALaterReadOutlastsIt) {
+  engine.run_for(9s);
+  auto recover = [](StalledReadAhead& test) -> core::Task<void> {
+    co_await test.timers.sleep_until(test.engine.now() + 5s);
+    test.set_outage(false);
+  };
+  core::spawn(coroutines.context().get_executor(), recover(*this));
+  expect_rest_plays();
+}
+
+TEST_F(StalledReadAhead, ALastingOutageFailsAtTheDeadlineOfTheRead) {
+  engine.run_for(5s);
+  const auto began = engine.now();
+  EXPECT_FALSE(read());
+  EXPECT_EQ(std::chrono::round<std::chrono::seconds>(engine.now() - began), 10s);
+}
+
 TEST_F(RemoteSongsTest, FetchesABoundedPartAhead) {
   auto open = [](RemoteSongsTest& test) -> core::Task<std::unique_ptr<core::AudioStream>> {
     auto stream = co_await test.open({0, test.replicas.audio.size()}, never);
