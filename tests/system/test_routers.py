@@ -21,16 +21,20 @@ def check_stored_everywhere(nodes, next_tune):
                "every song has all its replicas", 90)
 
 
-def play_through(listener, holder, fault):
+def play_through(listener, holder, holders_router, fault):
     """Plays a song that only `holder` has, in one HTTP request, and causes the fault after its first bytes."""
     song, tune = song_only_on(holder, 3_000_000)
     wait_path(listener, holder, "relayed")
-    holder.host.limit_uplink(4e6, queue_ms=50)
+    # Not on the holder's own interface: there, TCP Small Queues gives a new connection a tenth of the link while the
+    # other uploads are being handed over.
+    holders_router.box.limit_uplink(4e6, queue_ms=50)
     listener.finds(song, song["title"])
     pieces = listener.get(f"/songs/{song['id']}/audio", stream=True).iter_content(65536)
     heard = next(pieces)
     fault()
-    assert heard + b"".join(pieces) == tune
+    heard += b"".join(pieces)
+    assert len(heard) == len(tune), "the response was cut short"
+    assert heard == tune
 
 
 @pytest.mark.timeout(600)
@@ -68,13 +72,14 @@ def test_double_nat_and_blocked_udp(internet, next_tune):
 @pytest.mark.timeout(600)
 def test_a_song_keeps_playing_when_its_relay_dies(internet):
     first = found(internet.host(), "--replicas", 1)
-    second, holder, listener = join(first, internet.host(), internet.router().host(), internet.router().host())
+    router = internet.router()
+    second, holder, listener = join(first, internet.host(), router.host(), internet.router().host())
     wait_connected([first, second, holder, listener])
     wait_relays(holder, 2)
     wait_relays(listener, 2)
     wait_path(second, holder, "direct")
     relays = {id_of(node): node for node in (first, second)}
-    play_through(listener, holder, lambda: relays.pop(seen_by(listener, holder)["relay"]).kill())
+    play_through(listener, holder, router, lambda: relays.pop(seen_by(listener, holder)["relay"]).kill())
     assert [seen_by(listener, holder)["relay"]] == list(relays)
 
 
@@ -90,7 +95,7 @@ def test_a_song_keeps_playing_through_a_router_fault(internet, next_tune, fault)
     routers = internet.router(), internet.router()
     holder, listener = join(public, *(router.host() for router in routers))
     wait_connected([public, holder, listener])
-    play_through(listener, holder, lambda: fault(*routers))
+    play_through(listener, holder, routers[0], lambda: fault(*routers))
     wait_connected([public, holder, listener])
     check_shared([public, holder, listener], next_tune)
 
