@@ -179,7 +179,7 @@ def test_empty_skips_a_friends_folder(friends, tmp_path):
     entries = wait_trash(ben, 2)
     assert {(one["cause"], one["foreign"]) for one in entries} == {("forgotten", True)}
     emptied = ben.cli("trash", "empty", "--yes")
-    assert emptied.returncode == 0 and "another member's folder" in emptied.stdout and "02.mp3" in emptied.stdout
+    assert emptied.returncode == 0 and "this file's library folder" in emptied.stdout and "02.mp3" in emptied.stdout
     wait_trash(ana, 2)
     assert "another member has forgotten" in ana.cli("trash", "empty", "--yes").stdout
     assert ben.cli_json("trash", "empty", entries[0]["id"], "--yes", expect=1)["files"] == 0

@@ -188,10 +188,9 @@ struct TrashEmptied {
 
 std::optional<core::Message> reason_to_keep(const boost::json::value& entry, bool named) {
   if (core::json_flag(entry, "foreign")) {
-    return core::message(
-        "trash_entry_foreign",
-        "It is from another member's folder, so only that member's node can empty it. If you removed the "
-        "folder and another member has forgotten it, wait until the file expires.");
+    return core::message("trash_entry_foreign",
+                         "Only the node that has this file's library folder can empty it. If you removed the "
+                         "folder and another member has forgotten it, wait until the file expires.");
   }
   if (named || text_of(entry, "cause") != "unlisted") return std::nullopt;
   return core::message("trash_kept_unlisted",

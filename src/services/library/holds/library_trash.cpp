@@ -129,10 +129,9 @@ Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& ent
   if (entry.foreign) {
     return core::fail(
         Errc::kForbidden,
-        core::message(
-            "trash_entry_foreign",
-            "It is from another member's folder, so only that member's node can empty it. If you removed the "
-            "folder and another member has forgotten it, wait until the file expires."));
+        core::message("trash_entry_foreign",
+                      "Only the node that has this file's library folder can empty it. If you removed the "
+                      "folder and another member has forgotten it, wait until the file expires."));
   }
   // Only the folder's node names the owner. It takes such files back within a day.
   const bool forgotten_by_other = release.cause == Cause::kForgotten && release.by.empty() &&
