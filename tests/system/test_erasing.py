@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """An erasure deletes no other file's recording."""
+import os
 import re
 
 import pytest
 from cluster import base32
 from fixtures import mp3
+from kadenza import wait_until
 from retention.pool import FLAC_MD5, digest
 from retention.world import command, control, trash, wait_for_none
 from test_folder_backup import said
@@ -118,3 +120,30 @@ def test_an_erasure_warns_of_files_that_only_the_backup_has(world):
     assert warning in said(ana, *dry_run)
     ana.disk.root.rename(ana.disk.root.with_name("unplugged"))
     assert "missing from the folder: 3, such as" in said(ana, *dry_run)
+
+
+def test_an_erasure_warns_of_damaged_and_pruned_files_but_not_of_moved_ones(world):
+    ana, _ = world.join(), world.join()
+    back_up(ana, album("Tides", 0) | {"Tides/book.pdf": b"%PDF first page"})
+    tides = ana.disk.root / "Tides"
+
+    def warned():
+        found = re.search(r"missing from the folder: (\d+),", said(ana, "folder", "erase", tides, "--dry-run"))
+        return int(found[1]) if found else 0
+
+    (tides / "1.mp3").rename(ana.disk.root / "moved.mp3")
+    scan(ana, {})
+    assert warned() == 0
+    (tides / "2.mp3").unlink()
+    assert warned() == 1
+    scan(ana, {})
+    command(ana, "folder", "prune", ana.disk.root, "--all", "--yes")
+    assert warned() == 1
+    before = (tides / "book.pdf").stat()
+    (tides / "book.pdf").write_bytes(b"%PDF f\0\0\0\0 page")
+    os.utime(tides / "book.pdf", ns=(before.st_atime_ns, before.st_mtime_ns))
+    wait_until(lambda: "book.pdf" in said(ana, "folder", "scan", "--full") + said(ana, "folder", "status"),
+               "the damage is found")
+    assert warned() == 2
+    (tides / "3.mp3").write_bytes(b"")
+    assert warned() == 3

@@ -230,16 +230,15 @@ class Erasure {
   }
 
   Task<Result<void>> find_last_contents() {
-    std::map<std::string, KnownFile> last;
     const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& version) {
       if (!is_target(path) || is_displaced(path)) return;
-      if (KnownFile& latest = last[path]; version.until >= latest.until) latest = version;
+      if (KnownFile& latest = last_entries_[path]; version.until >= latest.until) latest = version;
     };
     KADENZA_CO_TRY_VOID(co_await visit_history(note));
     for (const auto& [path, file] : folder_.list->known().files()) {
-      if (is_target(path) && !is_displaced(path)) last[path] = file;
+      if (is_target(path) && !is_displaced(path)) last_entries_[path] = file;
     }
-    for (const auto& entry : last) {
+    for (const auto& entry : last_entries_) {
       const KnownFile& file = entry.second;
       const bool is_overwritten = co_await has_unscanned_audio(folder_, entry.first, file);
       if (is_overwritten) continue;
@@ -298,22 +297,31 @@ class Erasure {
     co_return contents;
   }
 
-  /// Checks the disk, since the list knows neither of a dead disk nor of deletions after the last scan.
-  Task<void> warn_of_only_copies() {
-    std::vector<std::string> listed;
-    std::vector<std::string> gone;
-    for (const auto& [path, file] : folder_.list->known().files()) {
-      if (is_target(path) && !is_displaced(path)) (file.deleted ? gone : listed).push_back(path);
+  /// Checks the disk, since the list knows neither of a dead disk nor of changes after the last scan.
+  Task<bool> is_only_in_backup(const std::string& path, const KnownFile& entry) {
+    const auto held = held_file(entry);
+    if (!held && entry.songs.empty()) co_return false;
+    if (held && folder_.list->known().find(path) == nullptr) {  // moved or pruned
+      const auto hold = co_await find_hold(folder_, *held);
+      const bool moved = !folder_.list->known().paths_of(held->id).empty();
+      if (moved || (hold && (!*hold || core::is_expired(**hold)))) co_return false;
     }
-    for (const std::string& path : listed) {
-      const auto exists = co_await probe_path(folder_, path, exists_on_disk);
-      if (!exists.value_or(false)) gone.push_back(path);
+    if (entry.suspect && entry.suspect->has_good_copy) co_return true;
+    const auto stamp = co_await probe_path(folder_, path, rules::scanning::regular_file_stamp);
+    co_return !stamp || !stamp->has_value() || ((*stamp)->size == 0 && entry.stamp.size > 0);
+  }
+
+  Task<void> warn_of_only_copies() {
+    std::vector<std::string> gone;
+    for (const auto& entry : last_entries_) {
+      const bool only_copy = co_await is_only_in_backup(entry.first, entry.second);
+      if (only_copy) gone.push_back(entry.first);
     }
     if (gone.empty()) co_return;
-    result_.warnings.push_back(
-        core::message("folder_erase_only_copies",
-                      "Files missing from the folder: {}, such as {}. The backup may be their only copy.",
-                      gone.size(), display_path(folder_.absolute(gone.front()))));
+    result_.warnings.push_back(core::message(
+        "folder_erase_only_copies",
+        "Files damaged or missing from the folder: {}, such as {}. The backup may be their only copy.",
+        gone.size(), display_path(folder_.absolute(gone.front()))));
   }
 
   void name(const core::Message& holder) {
@@ -532,6 +540,7 @@ class Erasure {
   std::multimap<core::Digest, KnownFile> last_recordings_;  ///< those of `last_contents_`, by stream
   std::map<core::Digest, OtherVersion> overwritten_;        ///< the paths' other recordings
   std::map<core::SongId, core::WallTime> left_target_;      ///< when each id was last at an erased path
+  std::map<std::string, KnownFile> last_entries_;           ///< of each erased path, listed or not
   std::vector<file_lists::ListedFolder> folders_;
   std::vector<core::SongId> doomed_;
   std::set<std::string> named_;
