@@ -7,8 +7,10 @@
 #include <set>
 #include <span>
 
+#include "core/amendments.hpp"
 #include "core/artist_picture.hpp"
 #include "core/attachments.hpp"
+#include "core/holds.hpp"
 #include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/replication/replicator.hpp"
@@ -18,6 +20,7 @@
 #include "services/library/file_references.hpp"
 #include "services/library/image_type.hpp"
 #include "services/library/local_library.hpp"
+#include "services/library/referenced_songs.hpp"
 #include "services/library/song_store.hpp"
 
 namespace kadenza::distributed {
@@ -95,6 +98,23 @@ Task<Result<bool>> knows_all(services::library::RowStore& rows, const core::Look
   std::vector<core::SongId> ids(missing.begin(), missing.end());
   KADENZA_CO_TRY(const auto known, co_await rows.rows(std::move(ids)));
   co_return known.size() == missing.size() && std::ranges::all_of(known, &core::Song::hidden);
+}
+
+/// A transcode or a ZIP file may still need the file that a retag or a replacement has displaced, and that is
+/// now stored under the id of a hold. Null if no node serves it.
+Task<std::unique_ptr<core::AudioStream>> open_earlier_version(services::library::LocalLibrary& local,
+                                                              streaming::RemoteSongs& remote,
+                                                              core::Digest audio, core::ByteRange range,
+                                                              core::Deadline deadline) {
+  const auto rows = co_await local.referenced_songs().rows_with(audio);
+  if (!rows) co_return nullptr;
+  for (const core::Song& row : *rows) {
+    if (!core::Hold::of(row) || core::is_expired(row)) continue;
+    auto stream = co_await local.open(row.id, audio, range, deadline);
+    if (!stream) stream = co_await remote.open(row.id, audio, range, deadline);
+    if (stream) co_return std::move(*stream);
+  }
+  co_return nullptr;
 }
 
 }  // namespace
@@ -182,6 +202,10 @@ Task<Result<std::unique_ptr<core::AudioStream>>> DistributedLibrary::open(core::
   const auto known = co_await local_.song(id, deadline);
   if (!known) co_return remote;
   if (known->missing) co_return std::unexpected(services::library::missing_song_error());
+  if (known->audio != audio) {
+    auto earlier = co_await open_earlier_version(local_, *remote_, audio, range, deadline);
+    if (earlier) co_return std::move(earlier);
+  }
   // Its holders may have come back a moment ago, as after a partition.
   co_await remote_->look_around(id, deadline);
   remote = co_await remote_->open(id, audio, range, deadline);

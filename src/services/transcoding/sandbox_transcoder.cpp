@@ -110,7 +110,7 @@ core::Task<core::Result<std::unique_ptr<core::AudioStream>>> SandboxTranscoder::
   const auto key = cache_key(song, request);
   auto stream = std::make_unique<TranscodeStream>(TranscodeStream::Parts{
       .worker = TranscodeStream::Socket(executor, boost::asio::local::stream_protocol(), worker.release()),
-      .song = SongReader(options_.library, song),
+      .song = SongReader(options_.library, options_.clock, song),
       .cache = key ? std::make_unique<TranscodeCache::Writer>(cache_, *key) : nullptr,
       .slot = std::move(slot),
       .clock = options_.clock,

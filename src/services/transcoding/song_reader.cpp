@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/reopen_song.hpp"
+
 namespace kadenza::services::transcoding {
 
 core::Task<core::Result<void>> SongReader::read(std::uint64_t offset, std::span<std::uint8_t> out,
@@ -17,7 +19,9 @@ core::Task<core::Result<void>> SongReader::read(std::uint64_t offset, std::span<
       window_ = std::max<std::uint64_t>(window_, out.size());
       left_ = {offset, std::min(window_, size_ - offset)};
       stream_.reset();
-      KADENZA_CO_TRY(stream_, co_await library_.open(id_, audio_, left_, deadline));
+      auto opening = retries_ ? core::reopen_song(library_, clock_, id_, audio_, left_, deadline)
+                              : library_.open(id_, audio_, left_, deadline);
+      KADENZA_CO_TRY(stream_, co_await std::move(opening));
     }
     auto got = co_await stream_->read(out, deadline);
     if (got && *got == 0)

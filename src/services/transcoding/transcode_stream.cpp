@@ -47,6 +47,7 @@ TranscodeStream::TranscodeStream(Parts parts)
 
 core::Task<core::Result<std::size_t>> TranscodeStream::read(std::span<std::uint8_t> out,
                                                             core::Deadline deadline) {
+  song_.enable_retries();
   KADENZA_CO_TRY_VOID(co_await fill(deadline));
   const std::size_t count = std::min(out.size(), unread_.size());
   std::copy_n(unread_.begin(), count, out.begin());

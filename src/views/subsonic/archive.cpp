@@ -126,7 +126,8 @@ Outcome send_archive(Call& call, core::ItemRef item) {
   StreamBody body{nullptr, kUnknownLength};
   if (call.request.method != http::verb::head) {
     auto files = folder.take_files();
-    KADENZA_CO_TRY(body.stream, co_await open_zip(call.library(), std::move(files), call.deadline()));
+    KADENZA_CO_TRY(body.stream, co_await open_zip(call.library(), call.environment.clock, std::move(files),
+                                                  call.deadline()));
   }
   Response response;
   response.add("Content-Type", "application/zip")

@@ -12,6 +12,7 @@
 #include <archive.h>
 #include <archive_entry.h>
 
+#include "core/reopen_song.hpp"
 #include "core/utf8_locale.hpp"
 
 namespace kadenza::views::subsonic {
@@ -19,8 +20,11 @@ namespace {
 
 class ZipStream final : public core::AudioStream {
  public:
-  ZipStream(core::MusicLibrary& library, std::vector<ZipMember> members)
-      : library_(library), members_(std::move(members)), writer_(archive_write_new(), archive_write_free) {
+  ZipStream(core::MusicLibrary& library, const core::Clock& clock, std::vector<ZipMember> members)
+      : library_(library),
+        clock_(clock),
+        members_(std::move(members)),
+        writer_(archive_write_new(), archive_write_free) {
     if (!writer_) throw std::bad_alloc();
   }
 
@@ -46,7 +50,10 @@ class ZipStream final : public core::AudioStream {
     if (ended_) co_return check(archive_write_close(writer_.get()));
     const ZipMember& member = members_[next_++];
     const core::ByteRange whole{0, member.size};
-    KADENZA_CO_TRY(song_, co_await library_.open(member.song, member.audio, whole, deadline));
+    auto opening = next_ == 1
+                       ? library_.open(member.song, member.audio, whole, deadline)
+                       : core::reopen_song(library_, clock_, member.song, member.audio, whole, deadline);
+    KADENZA_CO_TRY(song_, co_await std::move(opening));
     left_ = member.size;
     co_return write_header(member);
   }
@@ -88,6 +95,7 @@ class ZipStream final : public core::AudioStream {
   }
 
   core::MusicLibrary& library_;
+  const core::Clock& clock_;
   std::vector<ZipMember> members_;
   std::size_t next_ = 0;
   std::unique_ptr<core::AudioStream> song_;
@@ -102,9 +110,10 @@ class ZipStream final : public core::AudioStream {
 }  // namespace
 
 core::Task<core::Result<std::unique_ptr<core::AudioStream>>> open_zip(core::MusicLibrary& library,
+                                                                      const core::Clock& clock,
                                                                       std::vector<ZipMember> members,
                                                                       core::Deadline deadline) {
-  auto stream = std::make_unique<ZipStream>(library, std::move(members));
+  auto stream = std::make_unique<ZipStream>(library, clock, std::move(members));
   KADENZA_CO_TRY_VOID(stream->begin());
   KADENZA_CO_TRY_VOID(co_await stream->advance(deadline));
   co_return std::move(stream);

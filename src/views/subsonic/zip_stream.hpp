@@ -20,9 +20,10 @@ struct ZipMember {
 };
 
 /// Opens an uncompressed ZIP file that is generated as it is read, with one song open at a time. The first
-/// song is opened immediately. Errors, including those of read(), come from `library`, which must outlive the
-/// stream.
+/// song is opened immediately. Errors, including those of read(), come from `library`. It and `clock` must
+/// outlive the stream.
 core::Task<core::Result<std::unique_ptr<core::AudioStream>>> open_zip(core::MusicLibrary& library,
+                                                                      const core::Clock& clock,
                                                                       std::vector<ZipMember> members,
                                                                       core::Deadline deadline);
 
