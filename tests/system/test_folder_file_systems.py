@@ -44,6 +44,21 @@ def test_directories_with_one_inode_number_are_all_read_but_a_loop_is_not(new_no
     assert (scan["files"], scan["added"]) == (2, 2)
 
 
+@pytest.mark.parametrize("through_link", [False, True])
+def test_directories_with_one_inode_number_are_not_mistaken_for_the_folder(new_node, nas, tmp_path, through_link):
+    for number, directory in enumerate(("Own/Sub", "Own", "Other")):
+        (nas.source / directory).mkdir(parents=True, exist_ok=True)
+        (nas.source / directory / "01.mp3").write_bytes(mp3.tune(number, title=directory, artist="Ana"))
+        os.utime(nas.source / directory, (1e9 + number,) * 2)
+    (tmp_path / "link").symlink_to(nas.path)
+    node, top = new_node(), tmp_path / "link" if through_link else nas.path
+    folder(node, "add", nas.path / "Own")
+    folder(node, "erase", top / "Own/Sub/01.mp3", "--yes")
+    assert list(collection.songs(node)) == ["Own"]
+    assert folder(node, "erase", top / "Other/01.mp3", "--yes", expect=1)["error"]["code"] == "not_found"
+    assert list(collection.songs(node)) == ["Own"]
+
+
 def test_a_nested_fuse_mount_is_not_watched_and_a_stray_file_in_its_place_deletes_nothing(new_node, nas):
     node, music = new_node(), nas.path.parent
     write_album(music, "One", 0, 1)

@@ -11,6 +11,15 @@
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
+namespace {
+
+/// The inode number is not enough: over NFS, all Btrfs subvolumes have the same one.
+bool is_same_directory(const std::filesystem::path& one, const std::filesystem::path& other) {
+  std::error_code ignored;
+  return equivalent(one, other, ignored) && last_write_time(one, ignored) == last_write_time(other, ignored);
+}
+
+}  // namespace
 
 std::string absolute_folder(const std::string& path) {
   std::error_code ignored;
@@ -20,11 +29,15 @@ std::string absolute_folder(const std::string& path) {
 }
 
 std::optional<std::string> path_within(const std::string& root, const std::string& path) {
-  std::error_code ignored;
   const std::filesystem::path whole = path;
-  for (auto above = whole; above.has_relative_path(); above = above.parent_path()) {
-    if (above == root || std::filesystem::equivalent(above, root, ignored))
-      return above == whole ? std::string() : whole.lexically_relative(above).string();
+  // By name first, which cannot be wrong and does not touch a mount that hangs.
+  for (const bool by_name : {true, false}) {
+    std::filesystem::path above;
+    for (const auto& name : whole) {
+      above /= name;
+      if (by_name ? above == root : is_same_directory(above, root))
+        return above == whole ? std::string() : whole.lexically_relative(above).string();
+    }
   }
   return std::nullopt;
 }
