@@ -100,6 +100,21 @@ def test_a_successor_restores_its_folder_once_and_with_its_options(hosts, tmp_pa
     assert coverage(ana) == {"exact": len(before)} and playlists(ana) == ["Best"]
 
 
+def test_a_node_stops_although_its_restore_has_lost_the_friend(hosts, tmp_path):
+    (bob, ana), music = start_cluster(hosts, hosts.lan(), [BINARY] * 2), tmp_path / "Music"
+    songs = write_album(music, "Album", 0, 12, seconds=120)
+    add(ana, music)
+    wait_backed_up(ana)
+    bob.host.limit_uplink(size_of(songs) * 8 / 20)
+    shutil.rmtree(music)
+    with interrupted_restore(ana, music, music):
+        sent = bob.host.sent_bytes()
+        wait_until(lambda: bob.host.sent_bytes() > sent + 500_000, "the next files are being read")
+        bob.kill()
+    ana.process.terminate()
+    assert ana.process.wait(timeout=150) == 0
+
+
 def test_an_interrupted_restore_to_a_new_disk_loses_no_path(hosts, tmp_path):
     (bob, ana), music = start_cluster(hosts, hosts.lan(), [BINARY] * 2), tmp_path / "Music"
     songs = [path for n in range(4) for path in write_album(music, f"Album {n}", 10 * n, 4, seconds=10)]

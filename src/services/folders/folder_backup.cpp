@@ -27,7 +27,8 @@ using core::Result;
 using core::Task;
 using rules::ingest::KnownFile;
 
-constexpr auto kBackupReadTimeout = std::chrono::minutes(10);
+/// Without a byte. A node that shuts down waits for such a read.
+constexpr auto kBackupReadTimeout = std::chrono::minutes(1);
 constexpr std::string_view kRecoveredDirectory = "Kadenza recovered/";
 
 /// A file whose bytes have to be found.
@@ -387,12 +388,12 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
 
 core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& context, core::SongId song,
                                                                 core::Digest audio, core::ByteRange range) {
-  const auto deadline = context.clock.now() + kBackupReadTimeout;
   range.length = std::min(range.length, kBackupReadBytesMax);
   KADENZA_CO_TRY(const auto stream, co_await context.library.open(song, audio, range, context.deadline()));
   std::vector<std::uint8_t> bytes(range.length);
   std::size_t filled = 0;
   while (filled < bytes.size()) {
+    const auto deadline = context.clock.now() + kBackupReadTimeout;
     const auto count = co_await stream->read(std::span(bytes).subspan(filled), deadline);
     if (!count && filled == 0) co_return std::unexpected(count.error());
     if (!count || *count == 0) break;
