@@ -62,6 +62,11 @@ bool HandOver::is_homeless(const core::SongId& id) const {
 
 core::Task<bool> HandOver::offer(const std::vector<Offer>& offers) {
   forget_others(offers);
+  const bool leaving = parts_.directory.is_leaving();
+  if (!std::exchange(was_leaving_, leaving) && leaving) {
+    // A drain must not report a lack of space from refusals that are older than itself.
+    for (auto& [id, answers] : answers_) answers.no_room_until.clear();
+  }
   bool unfinished = false;
   auto open = co_await batches(offers);
   for (std::size_t pass = 0; !open.empty() && pass < kFallbackPassesMax; ++pass) {

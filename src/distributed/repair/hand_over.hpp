@@ -108,6 +108,7 @@ class HandOver {
 
   const Parts parts_;
   std::map<core::SongId, Answers> answers_;
+  bool was_leaving_ = false;  ///< at the last offer()
 };
 
 }  // namespace kadenza::distributed::repair

@@ -369,6 +369,35 @@ TEST_F(Leaving, TheyAreNotDoneWhileTheOthersHaveNoRoom) {
   EXPECT_TRUE(world.comes_true_and_all_is_kept(10min, songs, [&] { return done(world, 3); }));
 }
 
+/// Every node gives the same answer for a single copy.
+struct UniformAnswers final : HandoffSource {
+  core::Task<core::Result<v1::KeepReply>> request_leases(kademlia::Contact, std::vector<HeldCopy>,
+                                                         std::vector<core::NodeId>) override {
+    v1::KeepReply reply;
+    reply.add_songs(answer);
+    co_return reply;
+  }
+  core::Task<void> delete_copy(HeldCopy) override { co_return; }
+
+  v1::Keeping answer = v1::NO_ROOM;
+};
+
+TEST_F(Leaving, NodesThatRefusedJustBeforeTheDrainAreAskedAgain) {
+  Grown world(4, 4);
+  auto& directory = *world.nodes[0].process().directory;
+  UniformAnswers others;
+  Promises promises(world.clock, kPromise);
+  HandOver handoff({directory, others, promises, world.clock, cluster::Settings{}});
+  const std::vector<Offer> offers(1);
+  (void)world.wait(handoff.offer(offers));
+  ASSERT_TRUE(handoff.is_homeless(offers[0].song.version.id));
+
+  others.answer = v1::COMING;
+  directory.set_leaving(true);
+  (void)world.wait(handoff.offer(offers));
+  EXPECT_FALSE(handoff.is_homeless(offers[0].song.version.id));
+}
+
 TEST_F(Leaving, ItIsTakenBackWithoutARestart) {
   Grown world(5, 5);
   const auto songs = world.put_some(30);
