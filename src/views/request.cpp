@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cmath>
 
 #include <boost/json/parse.hpp>
 #include <fmt/format.h>
@@ -14,6 +15,18 @@ namespace kadenza::views {
 
 using core::Errc;
 using core::fail;
+
+namespace {
+
+/// The parser turns a number that overflows into infinity, which cannot be written as JSON again.
+bool has_only_finite_numbers(const boost::json::value& value) {
+  if (value.is_double()) return std::isfinite(value.get_double());
+  if (value.is_array()) return std::ranges::all_of(value.get_array(), has_only_finite_numbers);
+  const auto is_finite = [](const auto& member) { return has_only_finite_numbers(member.value()); };
+  return !value.is_object() || std::ranges::all_of(value.get_object(), is_finite);
+}
+
+}  // namespace
 
 boost::asio::ip::address Request::client() const {
   const auto [first, end] = fields.equal_range("X-Forwarded-For");
@@ -103,6 +116,8 @@ core::Result<boost::json::object> parse_json_object(std::string_view text) {
   auto value = boost::json::parse(text, error, {}, options);
   if (error) return fail(Errc::kInvalidArgument, "The body is not valid JSON: " + error.message() + ".");
   if (!value.is_object()) return fail(Errc::kInvalidArgument, "The body must be a JSON object.");
+  if (!has_only_finite_numbers(value))
+    return fail(Errc::kInvalidArgument, "The body has a number that is too large; the limit is 1e308.");
   return std::move(value.as_object());
 }
 

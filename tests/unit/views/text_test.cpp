@@ -138,6 +138,12 @@ TEST(ToJson, HighlightsCountCodePoints) {
   EXPECT_FALSE(object.at("partial").as_bool());
 }
 
+TEST(ParseJsonObject, RejectsNumbersThatOverflow) {
+  EXPECT_TRUE(parse_json_object(R"({"a":[1e308,0.5]})"));
+  EXPECT_FALSE(parse_json_object(R"({"a":1e999})"));
+  EXPECT_FALSE(parse_json_object(R"({"a":[{"b":-1e999}]})"));
+}
+
 TEST(ParseJsonObject, HasLimits) {
   EXPECT_TRUE(parse_json_object(R"({"user":"a"})"));
   std::string deep = "{\"a\":";
