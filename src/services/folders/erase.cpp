@@ -302,11 +302,11 @@ class Erasure {
     const auto held = held_file(entry);
     if (!held && entry.songs.empty()) co_return false;
     if (held && folder_.list->known().find(path) == nullptr) {  // moved or pruned
+      if (!folder_.list->known().paths_of(held->id).empty()) co_return false;
       const auto hold = co_await find_hold(folder_, *held);
-      const bool moved = !folder_.list->known().paths_of(held->id).empty();
-      if (moved || (hold && (!*hold || core::is_expired(**hold)))) co_return false;
+      if (hold && (!*hold || core::is_expired(**hold))) co_return false;
     }
-    if (entry.suspect && entry.suspect->has_good_copy) co_return true;
+    if (entry.deleted || (entry.suspect && entry.suspect->has_good_copy)) co_return true;
     const auto stamp = co_await probe_path(folder_, path, rules::scanning::regular_file_stamp);
     co_return !stamp || !stamp->has_value() || ((*stamp)->size == 0 && entry.stamp.size > 0);
   }
