@@ -47,7 +47,9 @@ class Kept {
 
   async start(): Promise<void> {
     const [wanted] = await Promise.all([setting('wanted').catch(() => []), this.reload()]);
-    for (const song of wanted ?? []) if (this.#lacksAudio(song)) this.#wanted.set(song.id, song);
+    // The last page may have been closed after it stored a playlist, and before it stored the wishes for its songs.
+    const unfinished = downloadedPlaylists.songs.filter(({ id }) => this.isPlaylistOnly(id) && !this.has(id));
+    for (const song of [...unfinished, ...(wanted ?? [])]) if (this.#lacksAudio(song)) this.#wanted.set(song.id, song);
   }
 
   /** Takes up what other tabs have downloaded or removed. What this tab changes meanwhile is newer. */
@@ -100,7 +102,8 @@ class Kept {
     if (middleware.missing) return explainMissingWorker();
     const songs = playlist.entries.map(({ song }) => song);
     const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id));
-    await Promise.all([downloadedPlaylists.put(playlist), this.#mark(added, true), this.#dropUnneeded(), this.#want(songs)]);
+    // Writes commit in this order, so start() finds the marks of every stored playlist.
+    await Promise.all([this.#mark(added, true), downloadedPlaylists.put(playlist), this.#dropUnneeded(), this.#want(songs)]);
   }
 
   async releasePlaylist(id: string): Promise<void> {
@@ -114,7 +117,7 @@ class Kept {
   }
 
   #dropUnneeded(): Promise<void> {
-    const needed = new Set(downloadedPlaylists.songIds);
+    const needed = new Set(downloadedPlaylists.songs.map(({ id }) => id));
     return this.drop([...this.#playlistOnly].filter((id) => !needed.has(id)));
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import type { Playlist } from '../api/personal';
+import type { Song } from '../api/types';
 import { session } from '../session.svelte';
 import { setSetting, setting, type KeptPlaylist } from '../storage/database';
 
@@ -23,8 +24,8 @@ class DownloadedPlaylists {
   }
 
   /** Of all users, since they share the downloads. */
-  get songIds(): string[] {
-    return this.#all.flatMap(({ playlist }) => playlist.entries.map(({ song }) => song.id));
+  get songs(): Song[] {
+    return this.#all.flatMap(({ playlist }) => playlist.entries.map(({ song }) => song));
   }
 
   put(playlist: Playlist): Promise<void> {

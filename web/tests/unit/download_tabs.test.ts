@@ -70,3 +70,32 @@ it('keeps what another tab has downloaded when an idle tab follows a playlist', 
   expect([...audio]).toEqual(['a', 'c']);
   expect(settings.get('playlists')).toHaveLength(2);
 });
+
+it.each([0, 1, 2, 3])('completes a changed playlist whose page was closed after %i writes', async (writes) => {
+  const closed = await openTab();
+  await closed.kept.keepPlaylist(playlist('trip', 'a')).then(closed.idle);
+  served = playlist('trip', 'a', 'b');
+  const stalled = (transfer = vi.fn(() => new Promise<void>(() => {})));
+  const store = settings.set.bind(settings);
+  const lossy = vi.spyOn(settings, 'set').mockImplementation((...entry) => (writes-- > 0 ? store(...entry) : settings));
+  await closed.syncDownloads();
+  await vi.waitUntil(() => stalled.mock.calls.length, 60_000);
+  lossy.mockRestore();
+
+  transfer = async () => {};
+  const next = await openTab();
+  await next.syncDownloads().then(next.idle);
+  expect([...audio]).toEqual(['a', 'b']);
+  await next.kept.releasePlaylist('trip');
+  expect([...audio]).toEqual([]);
+});
+
+it("does not download a playlist's song again after the listener has removed it", async () => {
+  const first = await openTab();
+  served = playlist('trip', 'a', 'b');
+  await first.kept.keepPlaylist(served).then(first.idle);
+  await first.kept.drop(['b']);
+  const next = await openTab();
+  await next.syncDownloads().then(next.idle);
+  expect([...audio]).toEqual(['a']);
+});
