@@ -180,13 +180,18 @@ def test_empty_skips_a_friends_folder(friends, tmp_path):
     assert {(one["cause"], one["foreign"]) for one in entries} == {("forgotten", True)}
     emptied = ben.cli("trash", "empty", "--yes")
     assert emptied.returncode == 0 and "this file's library folder" in emptied.stdout and "02.mp3" in emptied.stdout
-    wait_trash(ana, 2)
-    assert "another member has forgotten" in ana.cli("trash", "empty", "--yes").stdout
+    assert [one["foreign"] for one in wait_trash(ana, 2)] == [False, False]
+    spared = ana.cli("trash", "empty", "--yes").stdout
+    assert "has forgotten a folder of this node" in spared
     assert ben.cli_json("trash", "empty", entries[0]["id"], "--yes", expect=1)["files"] == 0
     direct = ben.request("POST", "/trash/empty", json={"ids": [one["id"] for one in entries]}).json()
     assert (direct["files"], len(direct["skipped"])) == (0, 2)
     write_files(ben, tmp_path / "out", "--folder", listed["id"])
     assert tree(tmp_path / "out") == tree(tmp_path / "Music")
+
+    advice = spared.split("run: kadenza ")[1].splitlines()[0].split()
+    assert ana.cli_json(*advice, "--yes")["files"] == 1
+    assert wait_trash(ben, 1)[0]["id"] != advice[-1]
 
 
 def test_empty_does_not_fail_over_to_a_friends_node(new_node, next_tune):

@@ -46,6 +46,14 @@ core::Task<core::Result<void>> release_files(const Context& context, std::string
   co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
 }
 
+/// None unless exactly one member has the name, and it is not this node.
+std::optional<core::NodeId> other_member_named(const Context& context, const std::string& name) {
+  auto members = context.members();
+  std::erase_if(members, [&name](const auto& member) { return member.second != name; });
+  if (members.size() != 1 || name == context.node) return std::nullopt;
+  return members.begin()->first;
+}
+
 /// The dropped file may be that one's only backup, which the expiry guard then keeps.
 std::optional<core::SongId> hold_of_retagged_copy(const rules::ingest::KnownFiles& known,
                                                   const rules::ingest::KnownFile& file,
@@ -126,8 +134,10 @@ core::Task<core::Result<void>> check_unused(const Context& context, std::string 
 
 core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,
                                               file_lists::ListedFolder folder, bool own) {
-  const core::Release release{
-      .cause = core::Release::Cause::kForgotten, .by = own ? folder.owner : "", .host = context.node};
+  const core::Release release{.cause = core::Release::Cause::kForgotten,
+                              .by = own ? folder.owner : "",
+                              .host = context.node,
+                              .folder_node = other_member_named(context, folder.node)};
   std::vector<DroppedFile> files;
   for (const auto& [path, file] : list->known().files()) {
     for (const auto& held : holds_of(file)) files.push_back({path, file.stamp.modified_ns, held});

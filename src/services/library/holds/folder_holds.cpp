@@ -28,7 +28,7 @@ Song first_hold(const Editing& editing, const std::string& folder, const FileSon
 
 Song released_now(const Editing& editing, const Song& hold, core::Release release, bool own) {
   release.date = editing.clock.wall_now();
-  release.folder_node = own ? editing.replication.node() : hold.source;
+  if (own || hold.source) release.folder_node = own ? editing.replication.node() : hold.source;
   return with_release(editing, hold, release);
 }
 
