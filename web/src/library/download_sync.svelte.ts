@@ -22,8 +22,7 @@ async function follow(stored: Playlist): Promise<void> {
       (redrawn || duration_ms === stored.duration_ms)
     )
       return;
-    const playlist = await getFromNode<Playlist>(path);
-    if (downloadedPlaylists.has(stored.id)) await kept.keepPlaylist(playlist);
+    await kept.followPlaylist(await getFromNode<Playlist>(path));
   } catch (error) {
     if ((error as ApiError).problem?.message_id === 'playlist_not_found') await kept.releasePlaylist(stored.id);
   }

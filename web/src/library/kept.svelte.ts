@@ -44,12 +44,16 @@ class Kept {
   #converted = new Set<string>();
   /** These songs go with the last downloaded playlist that has them. */
   #playlistOnly = $state.raw<ReadonlySet<string>>(new Set());
+  /** Settles when the running removals end. Until then, their songs still look downloaded. */
+  #dropping = Promise.resolve();
 
   async start(): Promise<void> {
     const [wanted] = await Promise.all([setting('wanted').catch(() => []), this.reload()]);
     // The last page may have been closed after it stored a playlist, and before it stored the wishes for its songs.
     const unfinished = downloadedPlaylists.songs.filter(({ id }) => this.isPlaylistOnly(id) && !this.has(id));
     for (const song of [...unfinished, ...(wanted ?? [])]) if (this.#lacksAudio(song)) this.#wanted.set(song.id, song);
+    // Or during a removal.
+    void this.#dropUnneeded();
   }
 
   /** Takes up what other tabs have downloaded or removed. What this tab changes meanwhile is newer. */
@@ -89,6 +93,7 @@ class Kept {
 
   async keep(songs: Song[]): Promise<void> {
     if (middleware.missing) return explainMissingWorker();
+    await this.#dropping;
     await Promise.all([this.#mark(songs.map(({ id }) => id), false), this.#want(songs)]);
   }
 
@@ -97,9 +102,16 @@ class Kept {
     await Promise.all([this.#mark(ids, true), this.#dropUnneeded()]);
   }
 
-  /** Downloads a playlist, or follows its changes. */
+  /** Follows the changes of a playlist if it is downloaded. A window without the focus may have missed another's. */
+  async followPlaylist(playlist: Playlist): Promise<void> {
+    await this.#dropping;
+    await this.reload();
+    if (downloadedPlaylists.has(playlist.id)) await this.keepPlaylist(playlist);
+  }
+
   async keepPlaylist(playlist: Playlist): Promise<void> {
     if (middleware.missing) return explainMissingWorker();
+    await this.#dropping;
     const songs = playlist.entries.map(({ song }) => song);
     const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id));
     // Writes commit in this order, so start() finds the marks of every stored playlist.
@@ -242,12 +254,19 @@ class Kept {
   }
 
   /** Removes downloads and cancels those in progress. */
-  async drop(ids: string[]): Promise<void> {
+  drop(ids: string[]): Promise<void> {
+    const removal = this.#remove(ids);
+    this.#dropping = Promise.allSettled([this.#dropping, removal]).then(() => {});
+    return removal;
+  }
+
+  async #remove(ids: string[]): Promise<void> {
+    if (ids.length === 0) return;
     for (const id of ids) {
       this.#wanted.delete(id);
       if (this.#transfer?.id === id) this.interrupt();
     }
-    if (ids.length > 0) await this.#storeWishes([], new Set(ids));
+    await this.#storeWishes([], new Set(ids));
     const dropped = new Set(ids.filter((id) => this.has(id)));
     for (const id of dropped) await Promise.all([removeKept(id), removeBytes(id)]);
     await this.#mark(ids, false);

@@ -101,7 +101,7 @@
     const whole = answer.value;
     if (!whole) return;
     untrack(() => {
-      if (connection.reachable && downloadedPlaylists.has(id)) void kept.keepPlaylist(whole);
+      if (connection.reachable && downloadedPlaylists.has(id)) void kept.followPlaylist(whole);
     });
   });
 

@@ -99,3 +99,32 @@ it("does not download a playlist's song again after the listener has removed it"
   await next.syncDownloads().then(next.idle);
   expect([...audio]).toEqual(['a']);
 });
+
+it.each(['playlist', 'album'])('downloads the songs of a new %s that are just being removed', async (kind) => {
+  const { kept, idle } = await openTab();
+  await kept.keepPlaylist(playlist('trip', 'a', 'b')).then(idle);
+  await Promise.all([
+    kept.releasePlaylist('trip'),
+    kind === 'album' ? kept.keep([song('b')]) : kept.keepPlaylist(playlist('gym', 'b')),
+  ]).then(idle);
+  expect([...audio]).toEqual(['b']);
+});
+
+it("finishes a playlist's removal after a reload", async () => {
+  const closed = await openTab();
+  await closed.kept.keep([song('a')]);
+  await closed.kept.keepPlaylist(playlist('trip', 'a', 'b')).then(closed.idle);
+  settings.set('playlists', []);
+  await openTab();
+  await expect.poll(() => [...audio]).toEqual(['a']);
+});
+
+it("keeps another window's downloads when an open playlist changes", async () => {
+  const old = await openTab();
+  await old.kept.keepPlaylist(playlist('trip', 'a', 'b')).then(old.idle);
+  const used = await openTab();
+  await used.kept.keepPlaylist(playlist('gym', 'a'));
+  await old.kept.followPlaylist(playlist('trip'));
+  expect([...audio]).toEqual(['a']);
+  expect(settings.get('playlists')).toHaveLength(2);
+});
