@@ -114,7 +114,7 @@ class Run:
         wait = wait and set(self.world.friends(node)) & set(self.world.group(node)) - set(self.world.full)
         if wait and self.is_healthy() and not is_old:
             wait_for_none(lambda: self.read_status(node), f"the folder of {node.name} is backed up")
-            self.model.take_snapshot(node.name, self.world.now())
+            self.model.take_snapshot(node.name, self.world.moment())
             return
         if wait:
             with contextlib.suppress(TimeoutError):  # its file list may be out of reach

@@ -360,8 +360,11 @@ class World(Cluster):
     def is_standalone(self):
         return self.nodes[0].standalone
 
-    def now(self):
-        return time.time() + (self.day + 1) * DAY_MS / 1000
+    def moment(self):
+        """A time between the last scan and the next. The nodes count whole milliseconds."""
+        now = time.time_ns() // 1_000_000
+        wait_until(lambda: time.time_ns() // 1_000_000 > now, "the millisecond has ended")
+        return (now + (self.day + 1) * DAY_MS) / 1000
 
     def connect(self):
         """Waits until each node reaches those of its group that store; the others are in no routing table."""
