@@ -173,7 +173,7 @@ void FileList::erase(std::string_view path) {
   known_.erase(path);
 }
 
-Task<Result<void>> FileList::save(core::Deadline deadline) {
+Task<Result<void>> FileList::save(core::Deadline deadline, const BeforeWrite* before_write) {
   if (unsaved_.empty()) co_return Result<void>();
   while (!unsaved_.empty()) {
     const std::uint32_t shard = unsaved_.begin()->first;
@@ -191,7 +191,9 @@ Task<Result<void>> FileList::save(core::Deadline deadline) {
       if (file != nullptr && file->shard == shard) value = rules::ingest::encode_known_file(*file);
     }
     saving_ = shard;
-    auto written = co_await write_fields(store_, shard_name(id_, shard), fields, deadline);
+    Result<void> written;
+    if (before_write != nullptr) written = co_await (*before_write)();
+    if (written) written = co_await write_fields(store_, shard_name(id_, shard), fields, deadline);
     saving_ = 0;
     if (written) continue;
     for (const auto& field : fields) unsaved_.emplace(shard, field.first);

@@ -83,8 +83,10 @@ class FileList {
   }
   /// Has each save() also touch the index, so that readers can poll one small document.
   void announce_changes() { announces_changes_ = true; }
-  /// Writes the pending changes. Those that cannot be written remain pending.
-  core::Task<core::Result<void>> save(core::Deadline deadline);
+  using BeforeWrite = std::function<core::Task<core::Result<void>>()>;
+  /// Writes the pending changes. Those that cannot be written remain pending. It includes changes made
+  /// meanwhile, so `before_write` runs for each batch, to store first what its entries depend on.
+  core::Task<core::Result<void>> save(core::Deadline deadline, const BeforeWrite* before_write = nullptr);
 
  private:
   void take_shard(std::uint32_t shard, const listeners::Document& document);

@@ -180,6 +180,7 @@ Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& li
     for (const library::FileSong& hold : holds_of(file)) unlisted.erase(hold.audio);
   };
   for (const auto& entry : list->known().files()) is_named(entry.first, entry.second);
+  for (const auto& version : list.unsaved_versions()) is_named(version.path, version.file);
   if (unlisted.empty()) co_return Result<void>();
   // An earlier version, whose release has not arrived.
   KADENZA_CO_TRY_VOID(

@@ -41,14 +41,19 @@ Task<Result<void>> SharedFileList::load() {
 
 Task<Result<void>> SharedFileList::save() {
   KADENZA_CO_TRY(const auto turn, co_await busy_.acquire(kListTurnTimeout));
-  if (list_.unsaved() > 0) KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.flush());
-  // Save the versions before the list, so that a crash loses none.
+  const file_lists::FileList::BeforeWrite before_write = [this] { return save_dependencies(); };
+  co_return co_await list_.save(context_.deadline(), &before_write);
+}
+
+/// Runs before the entries are written, so that a crash loses no reference or version.
+Task<Result<void>> SharedFileList::save_dependencies() {
+  KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.flush());
   if (const auto count = std::ssize(versions_); count > 0) {
     KADENZA_CO_TRY_VOID(
         co_await file_lists::add_versions(context_.documents, list_.id(), versions_, context_.deadline()));
     versions_.erase(versions_.begin(), versions_.begin() + count);
   }
-  co_return co_await list_.save(context_.deadline());
+  co_return Result<void>();
 }
 
 void SharedFileList::keep_version(const std::string& path, KnownFile file, core::WallTime now) {

@@ -86,8 +86,10 @@ class SharedFileList {
   /// Like FileList::put() and erase(), but they timestamp the entry and keep the replaced one as a version.
   void put(const std::string& path, rules::ingest::KnownFile file, core::WallTime now);
   void erase(const std::string& path, core::WallTime now);
+  const std::vector<file_lists::Version>& unsaved_versions() const { return versions_; }
 
  private:
+  core::Task<core::Result<void>> save_dependencies();
   void keep_version(const std::string& path, rules::ingest::KnownFile file, core::WallTime now);
 
   const Context& context_;

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include <boost/asio/co_spawn.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -324,6 +325,34 @@ TEST_F(FolderContents, AnErasedFileLeavesWithItsVersionsAndStaysOut) {
 
   EXPECT_EQ(must(service_->accept(music_, path)), 1U);
   EXPECT_TRUE(plays("One 2", retagged));
+}
+
+TEST_F(FolderContents, AnEntryThatChangesDuringASaveIsNotSavedWithoutItsEarlierVersion) {
+  write_album("One", "One");
+  add();
+  const auto before = moment();
+  SharedFileList list(service_->context(), id());
+  must(list.load());
+  list.erase("One/01.mp3", time_.wall_now());
+  bool saved = false;
+  boost::asio::co_spawn(io_, list.save(),
+                        [&saved](const auto& /*thrown*/, const auto& result) { saved = result.has_value(); });
+  run_until([&] { return list->unsaved() == 0; });
+  list.erase("One/02.mp3", time_.wall_now());
+  run_until([&] { return saved; });
+  EXPECT_THAT(at(time_.wall_now()), IsEmpty());
+  EXPECT_EQ(at(before), on_disk());
+}
+
+TEST_F(FolderContents, AVersionThatIsNotSavedYetIsNotRestoredAsANamelessFile) {
+  const auto one = write_album("One", "One");
+  add();
+  await_holds({hash(one[0]), hash(one[1])});
+  SharedFileList list(service_->context(), id());
+  must(list.load());
+  list.erase("One/02.mp3", time_.wall_now());
+  EXPECT_THAT(must(list_backup(service_->context(), list, {})).files,
+              ElementsAre(::testing::Field(&BackupFile::path, "One/01.mp3")));
 }
 
 TEST_F(FolderContents, ErasingNamesTheOtherHoldersAndLeavesThem) {
