@@ -149,6 +149,34 @@ def test_a_dead_disks_backup_leaves_the_trash_after_a_friend_forgot_the_folder(w
     assert world.restored(bob, "folder", "restore", ana.disk.id) == files
 
 
+def test_a_friends_forget_does_not_give_up_the_last_backup_of_a_retagged_file(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, tides := album("Tides", 0))
+    control(ana, "uplink", paused=True)
+    scan(ana, album("Tides", 0, genre="Folk"))
+    world.settle(ana)
+    ana.disk.die()
+    assert ana.disk.scan()
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    world.settle(ana)
+    assert ana.cli_json("trash", "empty", "--yes")["files"] == 0
+    assert set(hashes(tides)) <= set(bob.blobs())
+
+
+def test_a_friend_who_forgets_a_replaced_nodes_folder_cannot_delete_it(world):
+    bob, ana = world.join(), world.join()
+    back_up(ana, files := album("Tides", 0) | {"Tides/booklet.pdf": b"booklet"})
+    world.settle(ana)
+    ana.disk.die()
+    world.replace_data(ana, as_successor=True)
+    world.settle(ana)
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    world.settle(ana)
+    assert [node.cli_json("trash", "empty", "--yes")["files"] for node in (bob, ana)] == [0, 0]
+    assert "a member of this cluster" in said(bob, "folder", "remove", ana.disk.id, "--forget", "--songs", "--yes")
+    assert world.restored(bob, "trash", "restore", "--folder", ana.disk.id) == files
+
+
 def test_a_folder_that_was_pruned_whole_can_be_forgotten_with_its_songs(world):
     ana = world.join()
     scan(ana, album("Tides", 0))

@@ -113,6 +113,10 @@ core::Task<core::Result<void>> check_unused(const Context& context, std::string 
   // A forgotten folder is not listed, but its holds still name the node that reads it.
   library::HoldVisitor note = [&](const library::FileSong&, const core::Song& row) {
     if (row.source && members.contains(*row.source)) reader = members.at(*row.source);
+    const auto release = core::release_of(row);
+    if (!release || release->cause != core::Release::Cause::kForgotten || core::is_expired(row)) return;
+    const auto node = release->folder_node;
+    if (reader.empty() && node && members.contains(*node)) reader = members.at(*node);
   };
   KADENZA_CO_TRY_VOID(co_await context.referenced_songs.visit_holds(id, std::move(note)));
   KADENZA_CO_TRY(const auto all, co_await file_lists::listed_folders(context.documents, context.deadline()));

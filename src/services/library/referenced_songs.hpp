@@ -142,7 +142,7 @@ class ReferencedSongs {
   /// For a file that has left the folder: creates its hold, or takes it back out of the trash.
   virtual core::Task<core::Result<void>> keep(std::string folder, FileSong song) = 0;
   /// Moves the file to the trash, dated now. `own`: this node reads the folder, or was the last to.
-  /// Otherwise the reader is the hold's source, or `release.folder_node` if the file has left the folder.
+  /// Otherwise the reader is the hold's source, or `release.folder_node` if no member is its source.
   virtual core::Task<core::Result<void>> release(std::string folder, FileSong song, core::Release release,
                                                  bool own = true) = 0;
   /// The same for every hold of the folder that is still active.

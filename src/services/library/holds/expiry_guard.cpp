@@ -40,13 +40,13 @@ std::unexpected<core::Error> last_backup() {
 
 /// Whether a command has given up the successor, and with it the versions before. A plain prune has not: it
 /// only drops files that have no copy. Nor has a release from before the overwrite, when that file had not
-/// returned yet.
+/// returned yet. Another node's --forget, which names no owner, counts only once the successor has expired.
 bool ends_by_command(const Overwrite& last) {
   const auto end = core::release_of(last.successor);
   if (!end || end->successor || end->date < last.release.date) return false;
-  return end->cause == Release::Cause::kForgotten || end->proof != Release::Proof::kNone ||
-         (end->cause == Release::Cause::kPruned && core::is_expired(last.successor) &&
-          !last.successor.missing);
+  if (end->cause == Release::Cause::kForgotten) return !end->by.empty() || core::is_expired(last.successor);
+  return end->proof != Release::Proof::kNone || (end->cause == Release::Cause::kPruned &&
+                                                 core::is_expired(last.successor) && !last.successor.missing);
 }
 
 }  // namespace

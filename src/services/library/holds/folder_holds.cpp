@@ -28,7 +28,11 @@ Song first_hold(const Editing& editing, const std::string& folder, const FileSon
 
 Song released_now(const Editing& editing, const Song& hold, core::Release release, bool own) {
   release.date = editing.clock.wall_now();
-  if (own || hold.source) release.folder_node = own ? editing.replication.node() : hold.source;
+  if (own) {
+    release.folder_node = editing.replication.node();
+  } else if (!release.folder_node || (hold.source && editing.replication.is_member(*hold.source))) {
+    release.folder_node = hold.source;
+  }
   return with_release(editing, hold, release);
 }
 
