@@ -40,11 +40,13 @@ std::unexpected<core::Error> last_backup() {
 
 /// Whether a command has given up the successor, and with it the versions before. A plain prune has not: it
 /// only drops files that have no copy. Nor has a release from before the overwrite, when that file had not
-/// returned yet. Another node's --forget, which names no owner, counts only once the successor has expired.
-bool ends_by_command(const Overwrite& last) {
+/// returned yet. Another node's --forget, which names no owner, counts only after the successor's time in the
+/// trash.
+bool ends_by_command(const Overwrite& last, core::WallTime now) {
   const auto end = core::release_of(last.successor);
   if (!end || end->successor || end->date < last.release.date) return false;
-  if (end->cause == Release::Cause::kForgotten) return !end->by.empty() || core::is_expired(last.successor);
+  if (end->cause == Release::Cause::kForgotten)
+    return !end->by.empty() || core::is_expired(last.successor) || now - end->date >= core::kRetention;
   return end->proof != Release::Proof::kNone || (end->cause == Release::Cause::kPruned &&
                                                  core::is_expired(last.successor) && !last.successor.missing);
 }
@@ -68,7 +70,7 @@ Task<Result<void>> check_expendable(const Editing& editing, Song row, core::Dead
     if (!next) break;
     chain.push_back({*release, std::move(*next)});
   }
-  if (!chain.empty() && ends_by_command(chain.back())) co_return Result<void>();
+  if (!chain.empty() && ends_by_command(chain.back(), editing.clock.wall_now())) co_return Result<void>();
   if (first->proof == Release::Proof::kNone) co_return unproved_overwrite();
   if (core::planted(core::PlantedBug::kSuccessorUnverified)) co_return Result<void>();
 
