@@ -38,6 +38,10 @@ class Release:
         return RELEASED / str(self) / "pair.tar.xz"
 
     @property
+    def friends(self):
+        return RELEASED / str(self) / "friends.tar.xz"
+
+    @property
     def record(self):
         return RELEASED / str(self) / "record.json"
 

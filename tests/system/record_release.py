@@ -16,6 +16,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 import compatibility  # noqa: E402
+import released_friends  # noqa: E402
 import released_member  # noqa: E402
 import released_pair  # noqa: E402
 import test_access  # noqa: E402
@@ -112,6 +113,7 @@ def main(binary):
                   **write_library(node)}
         record["member"] = released_member.record(Internet(new_hosts()), binary, RELEASE.member)
         record["pair"] = released_pair.record(new_hosts(), binary, RELEASE.pair)
+        record["friends"] = released_friends.record(new_hosts(), binary, RELEASE.friends)
     assert all(record["settings"].values()), record["settings"]
     assert record["subsonic"] and all(record["subsonic"].values()), record["subsonic"]
     missing = {route.replace("/api/v1", "") for route in documented_routes()} - set(record["routes"])

@@ -34,6 +34,11 @@ def music_of(owner):
     return owner.home / "mnt/Music"
 
 
+def set_times(paths, seconds):
+    for path in paths:
+        os.utime(path, (seconds, seconds))  # the archive has no nanoseconds
+
+
 def pair_on(hosts, binary):
     lan = hosts.lan()
     return [member_on(hosts.host(lan), binary, name, key) for key, name in enumerate(("owner", "friend"))]
@@ -67,10 +72,6 @@ def write_folder(owner):
     """Backs up a folder and changes each file as its name says. Returns {path: hash} of the first versions."""
     def tune(seed, name):
         return mp3.tune(seed, 8, title=name, artist="The Folders", album="Held", track=NAMES.index(name) + 1)
-
-    def set_times(paths, seconds):
-        for path in paths:
-            os.utime(path, (seconds, seconds))  # the archive has no nanoseconds
 
     music = music_of(owner)
     music.mkdir()
@@ -109,29 +110,42 @@ def write_uploads(node):
     player.command("skip", entry=player.host(kept)["entries"][1]["id"], position_ms=400, paused=True)
 
 
-def record(hosts, binary, archive_path):
-    """Writes the archive; returns the section of the record."""
+def started_pair(hosts, binary):
     owner, friend = nodes = pair_on(hosts, binary)
     found_cluster(owner)
     (friend.data / "cluster.key").unlink()  # it comes with the join
     friend.options += ["--join", token_of(owner)]
     friend.start()
     wait_connected(nodes)
-    first = write_folder(owner)
-    write_uploads(owner)
+    return nodes
+
+
+def wait_analysed(nodes):
     for node in nodes:
         for song in node.json("/songs")["items"]:
             wait_until(lambda: node.get(f"/songs/{song['id']}/waveform").ok, "the song is analysed", 120)
+
+
+def write_archive(nodes, archive_path):
+    with tarfile.open(archive_path, "w:xz") as archive:
+        for node in nodes:
+            assert node.stop() == 0
+            for name in ("mnt/Music", *(f"data/{name}" for name in (*ARCHIVED, "analysis.db"))):
+                if (node.home / name).exists():
+                    archive.add(node.home / name, f"{node.home.name}/{name}")
+
+
+def record(hosts, binary, archive_path):
+    """Writes the archive; returns the section of the record."""
+    owner, friend = nodes = started_pair(hosts, binary)
+    first = write_folder(owner)
+    write_uploads(owner)
+    wait_analysed(nodes)
     backup = digests(music_of(owner)) | {"suspect.mp3": first["suspect.mp3"]}
     section = {"time": int(time.time()), "first_versions": first, "backup": backup, "served": observe(*nodes),
                "trash": trash(friend), "stored": sorted(friend.blobs())}
     assert {*first.values(), *(entry["hash"] for entry in section["trash"])} <= set(section["stored"])
-    with tarfile.open(archive_path, "w:xz") as archive:
-        archive.add(music_of(owner), f"{owner.home.name}/mnt/Music")
-        for node in nodes:
-            assert node.stop() == 0
-            for name in filter(lambda name: (node.data / name).exists(), ARCHIVED):
-                archive.add(node.data / name, f"{node.home.name}/data/{name}")
+    write_archive(nodes, archive_path)
     return section
 
 

@@ -6,6 +6,7 @@ import tarfile
 
 import compatibility
 import pytest
+import released_friends
 import released_member
 import released_pair
 from compatibility import differences
@@ -13,6 +14,9 @@ from importing import added
 from kadenza import wait_until
 from machines import operate
 from sessions import Player
+from test_folder_backup import status
+from test_folders import folder
+from test_restoring import wait_restored
 
 RECORDS = {release: json.loads(release.record.read_text()) for release in compatibility.RELEASES}
 LAST = RECORDS[compatibility.RELEASES[-1]]
@@ -103,6 +107,27 @@ def test_holds_trash_a_suspect_file_and_a_session_of_the_release_open_whole(host
         assert list(released_pair.digests(tmp_path / entry["id"]).values()) == [entry["hash"]]
     Player.sign_in(friend, "listener").command("repeat", repeat="all")
     wait_until(lambda: owner.json("/listening/listener")["timeline"]["repeat"] == "all", "the session goes on")
+
+
+@pytest.mark.parametrize("release", [one for one in RECORDS if "friends" in RECORDS[one]], ids=str)
+def test_an_original_a_restore_and_two_collections_of_the_release_open_whole(hosts, release, record, tmp_path):
+    friends = record["friends"]
+    ana, bob = nodes = released_pair.restored(hosts, release.friends, friends)
+    for restart in (False, True):
+        for node in nodes:
+            assert not restart or node.stop() == 0
+            node.start()
+        assert list(differences(friends["served"], released_friends.observe(*nodes))) == []
+        assert "restore" in folder(bob, "prune", "--all", expect=1)["error"]["detail"]
+
+    folder(bob, "restore", status(bob)["id"], "--to", released_friends.MUSIC)
+    assert released_pair.digests(released_pair.music_of(bob)) == friends["bob"]
+    wait_restored(bob)
+    anas = status(ana)["id"]
+    folder(bob, "restore", anas, "--to", tmp_path / "backup")
+    assert released_pair.digests(tmp_path / "backup") == friends["ana"]
+    folder(ana, "restore", anas, "--originals", "--to", tmp_path / "originals")
+    assert list(released_pair.digests(tmp_path / "originals").values()) == [friends["original"]]
 
 
 def test_routes_and_commands_keep_their_status_and_fields(new_node):
