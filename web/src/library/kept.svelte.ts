@@ -7,6 +7,7 @@ import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+import { go } from '../router.svelte';
 import { keptSong, keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong } from '../storage/database';
 import { removeBytes } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
@@ -17,7 +18,7 @@ const retryMinMs = 15_000;
 const retryMaxMs = 30 * 60_000;
 
 function explainMissingWorker(): void {
-  toast(t('kept.off'), { label: t('kept.why'), run: async () => (await import('../router.svelte')).go('/certificate') });
+  toast(t('kept.off'), { label: t('kept.why'), run: () => go('/certificate') });
 }
 
 /**

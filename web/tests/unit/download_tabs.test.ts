@@ -14,6 +14,7 @@ let transfer: () => Promise<void>;
 let served: Playlist;
 
 vi.mock('../../src/middleware.svelte', () => ({ middleware: {} }));
+vi.mock('../../src/router.svelte', () => ({}));
 vi.mock('../../src/storage/kept', () => ({ removeBytes: async (id: string) => audio.delete(id) }));
 vi.mock('../../src/storage/database', async () => ({
   ...(await import('./storage')),

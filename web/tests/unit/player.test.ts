@@ -9,6 +9,7 @@ import { toasts } from '../../src/ui/toasts.svelte';
 import { song } from './fixtures';
 import { FakeChannel, fakeLocalStorage, settings } from './storage';
 
+vi.mock('../../src/router.svelte', () => ({}));
 vi.mock('../../src/storage/database', () => import('./storage'));
 
 const lengthS = 60;
