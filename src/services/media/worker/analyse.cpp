@@ -2,6 +2,8 @@
 #include <cmath>
 #include <memory>
 #include <new>
+#include <optional>
+#include <span>
 
 #include <ebur128.h>
 #include <fmt/format.h>
@@ -9,6 +11,7 @@
 #include "services/media/worker/decoder.hpp"
 #include "services/media/worker/flac_checksum.hpp"
 #include "services/media/worker/jobs.hpp"
+#include "services/media/worker/peak.hpp"
 #include "services/media/worker/waveform.hpp"
 
 namespace kadenza::services::media {
@@ -48,11 +51,7 @@ class Measurement {
         !std::isfinite(loudness.integrated_lufs)) {
       return facts;
     }
-    for (unsigned channel = 0; channel < channels_; ++channel) {
-      double peak = 0;
-      ebur128_true_peak(meter_.get(), channel, &peak);
-      loudness.true_peak = std::max(loudness.true_peak, peak);
-    }
+    loudness.true_peak = true_peak_->value();
     facts.loudness = loudness;
     return facts;
   }
@@ -61,9 +60,10 @@ class Measurement {
   void start(const AVFrame& frame) {
     rate_ = frame.sample_rate;
     channels_ = static_cast<unsigned>(frame.ch_layout.nb_channels);
-    meter_.reset(ebur128_init(channels_, static_cast<unsigned long>(rate_),
-                              EBUR128_MODE_I | EBUR128_MODE_LRA | EBUR128_MODE_TRUE_PEAK));
+    meter_.reset(
+        ebur128_init(channels_, static_cast<unsigned long>(rate_), EBUR128_MODE_I | EBUR128_MODE_LRA));
     if (!meter_) throw std::bad_alloc();
+    true_peak_.emplace(rate_, channels_);
   }
 
   void connect(const AVFrame& frame) {
@@ -83,19 +83,17 @@ class Measurement {
   }
 
   void measure(std::size_t frames) {
-    for (std::size_t i = 0; i < frames; ++i) {
-      float peak = 0;
-      for (std::size_t channel = 0; channel < channels_; ++channel) {
-        auto& sample = samples_[i * channels_ + channel];
-        if (!std::isfinite(sample)) sample = 0;
-        peak = std::max(peak, std::abs(sample));
-      }
-      waveform_.add(peak);
+    const auto samples = std::span(samples_).first(frames * channels_);
+    for (auto& sample : samples) {
+      if (!std::isfinite(sample)) sample = 0;
     }
+    waveform_.add(samples, channels_);
+    true_peak_->add(samples);
     ebur128_add_frames_float(meter_.get(), samples_.data(), frames);
   }
 
   Meter meter_;
+  std::optional<TruePeak> true_peak_;
   Resampler resampler_;
   std::vector<float> samples_;
   Waveform waveform_;

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "core/song.hpp"
+#include "services/media/worker/peak.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -13,13 +14,18 @@ constexpr std::size_t kBinsMax = 64 * core::kWaveformPoints;
 
 }  // namespace
 
-void Waveform::add(float peak) {
-  if (in_last_bin_ == 0) {
-    if (bins_.size() == kBinsMax) merge_pairs();
-    bins_.push_back(0);
+void Waveform::add(std::span<const float> samples, std::size_t channels) {
+  for (auto frames = samples.size() / channels; frames > 0;) {
+    if (in_last_bin_ == 0) {
+      if (bins_.size() == kBinsMax) merge_pairs();
+      bins_.push_back(0);
+    }
+    const auto taken = std::min(frames, samples_per_bin_ - in_last_bin_);
+    bins_.back() = std::max(bins_.back(), sample_peak(samples.first(taken * channels)));
+    in_last_bin_ = (in_last_bin_ + taken) % samples_per_bin_;
+    samples = samples.subspan(taken * channels);
+    frames -= taken;
   }
-  bins_.back() = std::max(bins_.back(), peak);
-  in_last_bin_ = (in_last_bin_ + 1) % samples_per_bin_;
 }
 
 void Waveform::merge_pairs() {

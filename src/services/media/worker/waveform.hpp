@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -11,8 +12,8 @@ namespace kadenza::services::media {
 /// when there are too many. One owner.
 class Waveform {
  public:
-  /// One peak per moment: the loudest channel of one sample, 0 … 1.
-  void add(float peak);
+  /// Whole frames of interleaved, finite samples. The loudest channel counts.
+  void add(std::span<const float> samples, std::size_t channels);
 
   /// core::kWaveformPoints values, 0 … 255; none when nothing was added.
   std::vector<std::uint8_t> points() const;
