@@ -46,6 +46,15 @@ struct Message::Key {
   std::vector<Message> arguments;
 };
 
+Message::Message() noexcept = default;
+Message::Message(std::string text) noexcept : std::string(std::move(text)) {}
+Message::Message(const char* text) : std::string(text) {}
+Message::Message(const Message& other) = default;
+Message::Message(Message&& other) noexcept = default;
+Message& Message::operator=(const Message& other) = default;
+Message& Message::operator=(Message&& other) noexcept = default;
+Message::~Message() = default;
+
 Message::Message(std::string text, std::string id, std::vector<Message> arguments)
     : std::string(std::move(text)) {
   if (!id.empty()) key_ = std::make_shared<const Key>(Key{std::move(id), std::move(arguments)});

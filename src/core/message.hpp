@@ -29,10 +29,16 @@ struct MessageId {
 /// translates it: a node does not know who reads it, and logs in English. Compares as its text.
 class Message : public std::string {
  public:
-  Message() = default;
-  Message(std::string text) : std::string(std::move(text)) {}  // NOLINT(google-explicit-constructor)
-  Message(const char* text) : std::string(text) {}             // NOLINT(google-explicit-constructor)
+  // None of these is inline: every error path would compile its own copy.
+  Message() noexcept;
+  Message(std::string text) noexcept;  // NOLINT(google-explicit-constructor)
+  Message(const char* text);           // NOLINT(google-explicit-constructor)
   Message(std::string text, std::string id, std::vector<Message> arguments);
+  Message(const Message& other);
+  Message(Message&& other) noexcept;
+  Message& operator=(const Message& other);
+  Message& operator=(Message&& other) noexcept;
+  ~Message();
 
   /// Empty for plain text.
   std::string_view id() const noexcept;

@@ -6,6 +6,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <poll.h>
 
+#include "core/await_tuple.hpp"
 #include "core/semaphore.hpp"
 #include "unit/views/server_fixture.hpp"
 
