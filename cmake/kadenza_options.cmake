@@ -2,6 +2,7 @@
 
 option(KADENZA_TESTS "Add the tests, if GoogleTest is installed" ON)
 option(KADENZA_PLANTED_BUGS "Faults that kadenza-sim can switch on (docs/design/simulation.md)" OFF)
+option(KADENZA_SHARED_UNITS "Compile small libraries together" OFF)
 option(KADENZA_FUZZ "Build the fuzzers (clang only)" OFF)
 set(KADENZA_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize: 'address,undefined' or 'thread'")
 
@@ -26,6 +27,15 @@ endif()
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # Every file but the first is an "included" one, whose anonymous namespaces GCC then takes for a header's.
   add_compile_options(-Wno-subobject-linkage)
+endif()
+
+# GCC's garbage collector takes up to a tenth of its time. Where every job of scripts/build can have 3 GB, it waits for a heap of
+# 1.8 GB, which is twice the parameter, instead of 256 MB.
+cmake_host_system_information(RESULT memory_mb QUERY TOTAL_PHYSICAL_MEMORY)
+cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+math(EXPR mb_per_job "${memory_mb} / (${cores} + 1)")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND mb_per_job GREATER 3000)
+  add_compile_options(--param=ggc-min-heapsize=900000)
 endif()
 
 find_program(MOLD mold)

@@ -2,11 +2,11 @@
 
 find_package(Protobuf REQUIRED)
 
-# kadenza_proto(NAME [HOT] PROTO ... [LINK ...])
+# kadenza_proto(NAME [HOT | COLD] PROTO ... [LINK ...])
 # A library of the messages in proto/PROTO: `#include "node.pb.h"` for node.proto. LINK: the libraries of the
 # files that these import.
 function(kadenza_proto name)
-  cmake_parse_arguments(ARG "HOT" "" "LINK" ${ARGN})
+  cmake_parse_arguments(ARG "HOT;COLD" "" "LINK" ${ARGN})
   set(generated ${CMAKE_CURRENT_BINARY_DIR}/${name})
   file(MAKE_DIRECTORY ${generated})
   set(sources)
@@ -20,10 +20,12 @@ function(kadenza_proto name)
     list(APPEND sources ${generated}/${stem}.pb.cc ${generated}/${stem}.pb.h)
   endforeach()
   if(ARG_HOT)
-    set(hot HOT)
+    set(tier HOT)
+  elseif(ARG_COLD)
+    set(tier COLD)
   endif()
   # Never beside libprotobuf-lite: the two define the same objects, which would be destroyed twice.
-  kadenza_library(${name} ${hot} SOURCES ${sources} LINK protobuf::libprotobuf ${ARG_LINK})
+  kadenza_library(${name} ${tier} SOURCES ${sources} LINK protobuf::libprotobuf ${ARG_LINK})
   target_include_directories(${name} SYSTEM PUBLIC ${generated})
   target_compile_options(${name} PRIVATE -w)
   set_property(GLOBAL APPEND PROPERTY KADENZA_PROTO_LIBRARIES ${name})

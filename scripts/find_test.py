@@ -17,10 +17,10 @@ Match = tuple[str, str, str]
 
 
 def programs() -> Iterator[tuple[str, list[Path]]]:
-    """Each GoogleTest program and its sources, from the calls of kadenza_test() and its wrappers."""
+    """Each GoogleTest program and its sources, from the calls of kadenza_test()."""
     for file in sorted((ROOT / "tests").rglob("CMakeLists.txt")):
-        for name, arguments in re.findall(r"^\w+_test\((\w+_test)\b([^)]*)\)", file.read_text(), re.MULTILINE):
-            yield name, [file.parent / word for word in arguments.split() if word.endswith(".cpp")]
+        for name, arguments in re.findall(r"^kadenza_test\((\w+_test)\b([^)]*)\)", file.read_text(), re.MULTILINE):
+            yield name, [(file.parent / word).resolve() for word in arguments.split() if word.endswith(".cpp")]
 
 
 def gtest_matches(name: str) -> Iterator[Match]:
@@ -34,7 +34,7 @@ def gtest_matches(name: str) -> Iterator[Match]:
             text = source.read_text()
             instantiated = INSTANTIATED.findall(text)
             for suite, case in CASE.findall(text) + [one for one in contract if one[0] in instantiated]:
-                if source == ROOT / name or name in (suite, case) or fnmatchcase(f"{suite}.{case}", name):
+                if source.is_relative_to(ROOT / name) or name in (suite, case) or fnmatchcase(f"{suite}.{case}", name):
                     # Plain, value-parameterised and typed.
                     chosen += [f"{suite}.{case}", f"*{suite}.{case}/*", f"{suite}/*.{case}"]
         if chosen:

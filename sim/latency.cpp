@@ -33,7 +33,7 @@ constexpr std::array<Region, 6> kRegions{{
     {0.02, 20, 78, 8},    // India
 }};
 
-core::Duration milliseconds(double value) {
+core::Duration from_milliseconds(double value) {
   return core::Duration(static_cast<std::int64_t>(value * 1e6));
 }
 
@@ -61,13 +61,13 @@ Place LatencyModel::draw_place(Random& random) const {
 core::Duration LatencyModel::round_trip(const Place& a, const Place& b) const {
   const double cosine = std::clamp(double{a.x} * b.x + double{a.y} * b.y + double{a.z} * b.z, -1.0, 1.0);
   const double km = kEarthRadiusKm * std::acos(cosine);
-  return milliseconds(2 * km * kDetour / kFibreKmPerMs + a.access_milliseconds + b.access_milliseconds);
+  return from_milliseconds(2 * km * kDetour / kFibreKmPerMs + a.access_milliseconds + b.access_milliseconds);
 }
 
 core::Duration LatencyModel::one_way(const Place& a, const Place& b, Random& random) const {
   double queues = random.exponential(kJitterMeanMs);
   if (random.chance(kQueueChance)) queues += random.exponential(kQueueMeanMs);
-  return round_trip(a, b) / 2 + milliseconds(queues);
+  return round_trip(a, b) / 2 + from_milliseconds(queues);
 }
 
 }  // namespace kadenza::sim

@@ -26,3 +26,4 @@ add_custom_command(OUTPUT ${embedded}
 
 add_library(kadenza_web STATIC ${embedded})
 target_include_directories(kadenza_web PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include)
+kadenza_use_tier(kadenza_web cold)

@@ -21,12 +21,12 @@ add_subdirectory(streaming)
 add_subdirectory(transfer)
 
 # What a node does for the others, whatever carries the calls: the simulator runs it.
-kadenza_library(kadenza_distributed_member
+kadenza_library(kadenza_distributed_member COLD
   SOURCES member.cpp member_book.cpp member_upkeep.cpp song_holders.cpp
   LINK kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_documents kadenza_distributed_repair
        kadenza_distributed_replication kadenza_distributed_search kadenza_distributed_streaming kadenza_proto_node kadenza_core)
 
-kadenza_library(kadenza_distributed
+kadenza_library(kadenza_distributed COLD
   SOURCES cluster_health.cpp
           distributed_library.cpp drain_command.cpp kademlia_routing.cpp network_view.cpp other_nodes.cpp replication_command.cpp
           seed_command.cpp uplink_command.cpp

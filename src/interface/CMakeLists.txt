@@ -7,7 +7,7 @@ find_package(SQLiteCpp REQUIRED)
 pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(QRENCODE REQUIRED IMPORTED_TARGET libqrencode)
 
-kadenza_library(kadenza_interface
+kadenza_library(kadenza_interface COLD
   SOURCES account_command.cpp account_options.cpp client_command.cpp cluster_command.cpp command_line.cpp completion.cpp console.cpp doctor_command.cpp get_command.cpp i18n.cpp
           login_command.cpp network_command.cpp network_view.cpp node_command.cpp node_socket.cpp progress.cpp run.cpp search_command.cpp search_view.cpp secret_input.cpp  serve_options.cpp
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp

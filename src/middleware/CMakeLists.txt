@@ -1,7 +1,7 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json url)
 find_package(fmt REQUIRED)
 
-kadenza_library(kadenza_middleware
+kadenza_library(kadenza_middleware COLD
   SOURCES client.cpp discovery.cpp download.cpp endpoint.cpp extent.cpp failover.cpp file_body.cpp health.cpp
           hedged_ask.cpp json_answers.cpp node_book.cpp node_memory.cpp retry.cpp stream.cpp token_store.cpp
           user_folders.cpp

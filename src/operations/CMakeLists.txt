@@ -2,7 +2,7 @@ find_package(Boost 1.81 REQUIRED COMPONENTS json)
 find_package(fmt REQUIRED)
 
 # What a node does for its operator. It uses real sockets, files and processes, so the simulator does not link it.
-kadenza_library(kadenza_operations
+kadenza_library(kadenza_operations COLD
   SOURCES
     child_process.cpp container.cpp
     doctor/checks.cpp doctor/doctor.cpp

@@ -1,1 +1,1 @@
-kadenza_proto(kadenza_proto_node node.proto)
+kadenza_proto(kadenza_proto_node COLD node.proto)

@@ -7,6 +7,6 @@ kadenza_library(kadenza_rules_ingest
   LINK kadenza_core PkgConfig::ICU_I18N fmt::fmt)
 
 # The parts that ask a library.
-kadenza_library(kadenza_rules_ingest_library
+kadenza_library(kadenza_rules_ingest_library COLD
   SOURCES library_plan.cpp playlist_files.cpp
   LINK kadenza_rules_ingest kadenza_rules_smart Boost::json)

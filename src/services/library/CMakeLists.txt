@@ -5,11 +5,11 @@ kadenza_library(kadenza_services_copies HOT
   SOURCES image_type.cpp local_audio_stream.cpp verified_chunks.cpp whole_copy.cpp
   LINK kadenza_core kadenza_services_blobs)
 
-kadenza_library(kadenza_services_scrub
+kadenza_library(kadenza_services_scrub COLD
   SOURCES scrub/scrub.cpp scrub/scrub_state.cpp
   LINK kadenza_core)
 
-kadenza_library(kadenza_services_editing
+kadenza_library(kadenza_services_editing COLD
   SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/reference_editing.cpp
           editing/received_file.cpp editing/upload_plan.cpp
           editing/conflicts.cpp editing/joined_rows.cpp editing/maintenance.cpp editing/matching.cpp copy_count.cpp

@@ -1,5 +1,5 @@
 # Handlers and the route table refer to each other, as static libraries may.
-kadenza_library(kadenza_views_listening
+kadenza_library(kadenza_views_listening COLD
   SOURCES
     scrobbling.cpp
     annotations.cpp backup_export.cpp handler.cpp import.cpp

@@ -5,12 +5,7 @@ kadenza_test(views_pure_test SANITIZED
 set_source_files_properties(../../fuzz/views/views_subsonic_fuzz.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 kadenza_test(views_test
   THREADED admission_test.cpp audio_test.cpp network_test.cpp protocol_test.cpp rest_test.cpp site_test.cpp upload_test.cpp visitors_test.cpp
-  LINK kadenza_views)
-kadenza_test(large_lists_test
-  THREADED large_lists_test.cpp
+           large_lists_test.cpp
   LINK kadenza_views kadenza_services_accounts kadenza_services_listeners)
-target_include_directories(large_lists_test PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
-target_include_directories(views_pure_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)
-target_include_directories(views_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 target_compile_definitions(views_pure_test PRIVATE KADENZA_OPENAPI="${CMAKE_SOURCE_DIR}/docs/openapi.yaml"
                            KADENZA_VIEWS="${CMAKE_SOURCE_DIR}/src/views")

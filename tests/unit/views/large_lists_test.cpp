@@ -73,10 +73,10 @@ class LargeLists : public ServerFixture {
 };
 
 TEST_F(LargeLists, StarredSongsAndTheExportAreStreamedWhole) {
-  constexpr std::size_t kSongs = core::kPlaylistSongsMax + 1;
+  constexpr std::size_t kListedSongs = core::kPlaylistSongsMax + 1;
   std::vector<core::Mark> marks;
-  marks.reserve(kSongs);
-  for (std::size_t i = 0; i < kSongs; ++i)
+  marks.reserve(kListedSongs);
+  for (std::size_t i = 0; i < kListedSongs; ++i)
     marks.push_back(
         {core::ItemRef::of(library->add(std::to_string(i) + std::string(800, 't'), {})), true, {}, {}});
   const core::Principal rest_user{"listener"};
@@ -85,7 +85,7 @@ TEST_F(LargeLists, StarredSongsAndTheExportAreStreamedWhole) {
 
   const auto xml = subsonic("getStarred2?f=xml");
   EXPECT_TRUE(xml.chunked());
-  EXPECT_EQ(occurrences(xml.body(), "<song "), kSongs);
+  EXPECT_EQ(occurrences(xml.body(), "<song "), kListedSongs);
   EXPECT_EQ(occurrences(xml.body(), "<starred2><song "), 1U);
   EXPECT_TRUE(xml.body().ends_with("/></starred2></subsonic-response>"));
 
@@ -93,11 +93,11 @@ TEST_F(LargeLists, StarredSongsAndTheExportAreStreamedWhole) {
   const std::string_view text = jsonp.body();
   ASSERT_TRUE(text.starts_with("f(") && text.ends_with(");"));
   const auto starred = boost::json::parse(text.substr(2, text.size() - 4));
-  EXPECT_EQ(starred.at_pointer("/subsonic-response/starred2/song").as_array().size(), kSongs);
+  EXPECT_EQ(starred.at_pointer("/subsonic-response/starred2/song").as_array().size(), kListedSongs);
 
   const auto exported = get("/api/v1/me/export", "", "listener");
   EXPECT_TRUE(exported.chunked());
-  EXPECT_EQ(object(exported).at("songs").as_array().size(), kSongs);
+  EXPECT_EQ(object(exported).at("songs").as_array().size(), kListedSongs);
 }
 
 TEST_F(LargeLists, LinksToALongPlaylistAreAllListedWithALimitedNumberOfSongs) {

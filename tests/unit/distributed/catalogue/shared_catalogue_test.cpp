@@ -27,6 +27,7 @@
 #include "sim/engine.hpp"
 #include "sim/memory_row_store.hpp"
 #include "sim/peer_network.hpp"
+#include "support/sweep.hpp"
 #include "unit/services/catalogue/sample_songs.hpp"
 
 namespace kadenza::distributed::catalogue {
@@ -558,7 +559,8 @@ TEST_P(HistoryTest, WhateverHappenedAllNodesEndWithTheSameRows) {
   for (const auto& node : world.nodes) ASSERT_EQ(node->rows.all(), expected) << "node " << node->number;
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, HistoryTest, ::testing::Range<std::uint64_t>(1, 5));
+INSTANTIATE_TEST_SUITE_P(Seeds, HistoryTest,
+                         ::testing::Range<std::uint64_t>(1, 1 + kadenza::testing::sweep(4)));
 
 }  // namespace
 }  // namespace kadenza::distributed::catalogue

@@ -14,7 +14,7 @@
 namespace kadenza::distributed::domain {
 namespace {
 
-class DnsProviders : public testing::Test {
+class DnsProviders : public ::testing::Test {
  protected:
   /// Runs `action` on a provider that gets `replies` in order. Returns the error's id, or "".
   template <class Action>

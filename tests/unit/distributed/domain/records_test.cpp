@@ -17,7 +17,7 @@ namespace {
 using cluster::ClusterDocument;
 using services::accounts::AccountKeys;
 
-class DomainRecords : public testing::Test {
+class DomainRecords : public ::testing::Test {
  protected:
   DomainRecords() {
     rotate();

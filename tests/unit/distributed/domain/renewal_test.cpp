@@ -15,7 +15,7 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::days;
 
-class Renewal : public testing::Test {
+class Renewal : public ::testing::Test {
  protected:
   Renewal() {
     state.config = attic();

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "support.hpp"
+#include "support/sweep.hpp"
 
 namespace kadenza::distributed::kademlia {
 namespace {
@@ -178,7 +179,8 @@ TEST_P(ExactNearest, AgreesWithSortingTheWholeTable) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(RandomAndCrowdedTables, ExactNearest, ::testing::Range(0, 60));
+INSTANTIATE_TEST_SUITE_P(RandomAndCrowdedTables, ExactNearest,
+                         ::testing::Range(0, kadenza::testing::sweep(60)));
 
 }  // namespace
 }  // namespace kadenza::distributed::kademlia

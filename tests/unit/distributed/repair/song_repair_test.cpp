@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "core/holds.hpp"
+#include "support/sweep.hpp"
 #include "tests/unit/distributed/repair/repair_world.hpp"
 
 namespace kadenza::distributed::repair {
@@ -286,7 +287,7 @@ TEST_P(Churn, EverythingIsWholeOnceItIsOver) {
   EXPECT_TRUE(world.comes_true(200s, [&] { return world.sum().under_replicated == 0; }));
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, Churn, ::testing::Range<std::uint64_t>(1, 21));
+INSTANTIATE_TEST_SUITE_P(Seeds, Churn, ::testing::Range<std::uint64_t>(1, 1 + kadenza::testing::sweep(20)));
 
 }  // namespace
 }  // namespace kadenza::distributed::repair

@@ -3,6 +3,7 @@
 
 #include "services/library/editing/maintenance.hpp"
 #include "sim/library_corrections.hpp"
+#include "support/sweep.hpp"
 
 namespace kadenza {
 namespace {
@@ -13,7 +14,7 @@ TEST(SimulatedCorrections, ConvergeAndLoseNoTrack) {
   const auto first = GTEST_FLAG_GET(shuffle)
                          ? static_cast<std::uint64_t>(::testing::UnitTest::GetInstance()->random_seed()) * 3
                          : 1;
-  for (auto seed = first; seed < first + 3; ++seed) {
+  for (auto seed = first; seed < first + kadenza::testing::sweep(3); ++seed) {
     const auto report = sim::run_corrections(seed);
     EXPECT_EQ(report.violations, std::vector<std::string>()) << "seed " << seed;
     for (const auto& [what, count] : report.happened) happened[what] += count;

@@ -22,7 +22,7 @@ Track wanted(const char* title, const char* artist, const char* album = "", int 
   return track;
 }
 
-class ImportMatching : public testing::Test {
+class ImportMatching : public ::testing::Test {
  protected:
   ImportMatching() {
     add("studio", wanted("Harbour", "The Gulls", "Studio", 200, 3), "mbid-1");

@@ -8,6 +8,7 @@
 
 #include "services/catalogue/connection.hpp"
 #include "services/catalogue/legacy_song.hpp"
+#include "support/sweep.hpp"
 #include "support/temporary_folder.hpp"
 #include "unit/services/catalogue/catalogue_fixture.hpp"
 #include "unit/services/catalogue/everything.hpp"
@@ -74,7 +75,7 @@ TEST_P(MergeTest, EveryOrderOfRowsLeavesWhatTheWinnersAloneWould) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, MergeTest, ::testing::Range(1u, 13u));
+INSTANTIATE_TEST_SUITE_P(Seeds, MergeTest, ::testing::Range(1u, 1 + kadenza::testing::sweep(12u)));
 
 TEST(Merge, SaysWhatLostAndWhatWinsAgainstAGivenRow) {
   Node node;

@@ -18,7 +18,7 @@ namespace {
 using core::FolderTree;
 using Names = std::vector<std::string>;
 
-class Trees : public testing::Test {
+class Trees : public ::testing::Test {
  protected:
   core::Song& song(const std::string& title, const std::string& album = "Album",
                    const std::string& artist = "Ana") {

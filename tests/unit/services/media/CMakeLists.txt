@@ -12,23 +12,15 @@ add_custom_target(media_fixtures DEPENDS ${MEDIA_FIXTURES}/made)
 add_executable(fake_media fake_media.cpp)
 target_link_libraries(fake_media PRIVATE kadenza_services_media_messages)
 
-# media_test(NAME SOURCES ...): a test that uses the process and the media.
-function(media_test name)
-  kadenza_test(${name} ${ARGN} LINK kadenza_services_media fmt)
-  target_compile_definitions(${name} PRIVATE
-    KADENZA_MEDIA="$<TARGET_FILE:kadenza-media>" KADENZA_FAKE_MEDIA="$<TARGET_FILE:fake_media>"
-    KADENZA_MEDIA_FIXTURES="${MEDIA_FIXTURES}")
-  add_dependencies(${name} kadenza-media fake_media media_fixtures)
-endfunction()
-
-media_test(media_test SANITIZED
+kadenza_test(media_test SANITIZED
   SOURCES
-    probe_test.cpp early_probe_test.cpp bad_input_test.cpp analyse_test.cpp resize_test.cpp service_test.cpp)
-media_test(media_mutation_test SANITIZED SOURCES mutation_test.cpp TIMEOUT 600)
-
-kadenza_test(media_messages_test SANITIZED
-  SOURCES messages_test.cpp
-  LINK kadenza_services_media_messages fmt)
+    probe_test.cpp early_probe_test.cpp bad_input_test.cpp analyse_test.cpp resize_test.cpp service_test.cpp
+    messages_test.cpp mutation_test.cpp peak_test.cpp
+  LINK kadenza_services_media kadenza_services_media_jobs fmt)
+kadenza_test_uses_media(media_test)
+target_compile_definitions(media_test PRIVATE
+  KADENZA_FAKE_MEDIA="$<TARGET_FILE:fake_media>" KADENZA_MEDIA_FIXTURES="${MEDIA_FIXTURES}")
+add_dependencies(media_test fake_media media_fixtures)
 
 kadenza_test(media_sandbox_test
   SOURCES sandbox_test.cpp

@@ -6,13 +6,14 @@
 
 #include "core/spawn.hpp"
 #include "media_fixture.hpp"
+#include "support/sweep.hpp"
 
 namespace kadenza::services::media {
 namespace {
 
 namespace asio = boost::asio;
 
-constexpr unsigned kFiles = 10'000;
+const unsigned kFiles = kadenza::testing::sweep(10'000U);
 constexpr unsigned kSeed = 20'261'123;
 
 using Bytes = std::vector<std::uint8_t>;

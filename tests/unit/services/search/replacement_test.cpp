@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "services/search/search_index.hpp"
+#include "support/sweep.hpp"
 #include "unit/services/catalogue/catalogue_fixture.hpp"
 #include "unit/services/catalogue/everything.hpp"
 
@@ -84,7 +85,7 @@ TEST_P(ReplacementTest, SearchFindsWhatItWouldFindInTheWinnersAlone) {
   expect_same_search(node, expected);
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, ReplacementTest, ::testing::Range(1u, 9u));
+INSTANTIATE_TEST_SUITE_P(Seeds, ReplacementTest, ::testing::Range(1u, 1 + kadenza::testing::sweep(8u)));
 
 }  // namespace
 }  // namespace kadenza::services::search

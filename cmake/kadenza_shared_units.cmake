@@ -1,0 +1,25 @@
+# Small libraries that are compiled together (docs/design/decisions/build.md). Keep each unit near the size of `interface` at most.
+# Only the first library of a unit may have definitions or source properties of its own. Those of kadenza-media stay apart
+# from the node's.
+
+kadenza_share_unit(distributed_replication
+  distributed_catalogue distributed_catch_up distributed_documents distributed_member distributed_analysis distributed_notices
+  distributed)
+kadenza_share_unit(distributed_identity
+  distributed_membership distributed_connectivity distributed_control distributed_enrolment distributed_domain services_accounts)
+kadenza_share_unit(distributed_rpc
+  distributed_http2 distributed_kademlia distributed_placement distributed_cluster distributed_messages distributed_document
+  distributed_streaming distributed_transfer distributed_repair distributed_search)
+kadenza_share_unit(services_editing
+  services_scrub services_media services_transcoding services_notices services_listening services_scrobbling)
+kadenza_share_unit(services_library services_blobs services_documents)
+kadenza_share_unit(services_crdt services_document services_file_lists services_listeners)
+kadenza_share_unit(services_catalogue services_formats services_copies services_search services_folder_trees)
+kadenza_share_unit(services_media_jobs services_media_transcode)
+kadenza_share_unit(views_requests views)
+kadenza_share_unit(views_subsonic_requests views_subsonic)
+kadenza_share_unit(net middleware)
+kadenza_share_unit(rules_ingest rules_scanning)
+kadenza_share_unit(rules_smart rules_ingest_library rules_import_readers rules_importing)
+kadenza_share_unit(sim_engine sim_stores sim sim_lookups)
+kadenza_share_unit(sim_library sim_sessions)

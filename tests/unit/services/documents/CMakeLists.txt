@@ -1,2 +1,0 @@
-kadenza_test(local_documents_test SANITIZED SOURCES local_documents_test.cpp LINK kadenza_services_documents)
-target_include_directories(local_documents_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)

@@ -1,1 +1,0 @@
-kadenza_test(file_lists_test SANITIZED SOURCES file_lists_test.cpp LINK kadenza_services_file_lists)

@@ -1,1 +1,0 @@
-kadenza_test(folder_trees_test SANITIZED SOURCES folder_trees_test.cpp LINK kadenza_services_folder_trees)
