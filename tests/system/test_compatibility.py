@@ -145,14 +145,16 @@ def test_subsonic_endpoints_are_still_known(node):
     assert not compatibility.has_endpoint(node, "getNothing")
 
 
-def test_commands_keep_their_flags(node, record):
+def test_commands_keep_their_flags(node):
     now = compatibility.flags(node)
-    assert [f"{name} {flag}" for name, flags in record["flags"].items() for flag in flags
-            if flag not in now.get(name, [])] == []
+    for release, record in RECORDS.items():
+        assert [f"{name} {flag}" for name, flags in record["flags"].items() for flag in flags
+                if flag not in now.get(name, [])] == [], release
 
 
-def test_configuration_keys_are_still_known(node, record):
-    assert [key for key in record["settings"] if not compatibility.knows_setting(node, key)] == []
+def test_configuration_keys_are_still_known(node):
+    keys = {key for record in RECORDS.values() for key in record["settings"]}
+    assert [key for key in keys if not compatibility.knows_setting(node, key)] == []
     assert not compatibility.knows_setting(node, "serve.no-such-key")
 
 
