@@ -3,6 +3,7 @@
 """Reads tests/journeys.txt, the tests on real nodes that ./test runs by default.
 
 Usage: journeys.py check [LIST]   fails if the list is too long, or names a test that does not exist
+       journeys.py pytest         prints the modules of its system tests, one on each line
        journeys.py vitest         prints the arguments that select its browser tests, one on each line
 """
 import re
@@ -25,10 +26,14 @@ def is_browser(module: str) -> bool:
     return module.endswith(".ts")
 
 
+def pytest_modules(journeys: list[tuple[str, str]]) -> list[Path]:
+    return sorted({ROOT / "tests/system" / module for module, _ in journeys if not is_browser(module)})
+
+
 def problems(journeys: list[tuple[str, str]]) -> list[str]:
     if len(journeys) > LIMIT:
         return [f"{len(journeys)} journeys, but the limit is {LIMIT}. Leave some to CI, or extend an existing one."]
-    modules = {ROOT / "tests/system" / module for module, _ in journeys if not is_browser(module)}
+    modules = pytest_modules(journeys)
     collected = subprocess.run([sys.executable, "-m", "pytest", "--collect-only", "-q", "-m", "not full",
                                 *filter(Path.exists, modules)], stdout=subprocess.PIPE, text=True).stdout
     known = {line.rpartition("/")[2] for line in collected.splitlines()}
@@ -52,6 +57,8 @@ if __name__ == "__main__":
     match sys.argv[1:]:
         case ["check", *given]:
             sys.exit("\n".join(problems(read(Path(given[0]) if given else LIST))) or 0)
+        case ["pytest"]:
+            print(*pytest_modules(read(LIST)), sep="\n")
         case ["vitest"]:
             print("\n".join(vitest_arguments(read(LIST))))
         case _:

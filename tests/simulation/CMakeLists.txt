@@ -10,19 +10,24 @@ if(KADENZA_SANITIZE)
   simulation_test(sample sample_library kadenza-sim libraries --from 1001 --count 4)
   simulation_test(sample sample_sessions kadenza-sim sessions --seed 1002 --count 2)
 else()
-  simulation_test(sample sample_swarm kadenza-sim seeds --from 1 --count 8 --nodes 300)
-  simulation_test(sample sample_library kadenza-sim libraries --from 1 --count 6)
-  simulation_test(sample sample_sessions kadenza-sim sessions --count 6)
-  foreach(scenario homes cancelled-drain replication conflicts failing-disks cut-off absence wrong-clocks folders search)
-    simulation_test(sample ${scenario} kadenza-sim library --seed 1 --scenario ${scenario})
-  endforeach()
-  # 70: the last playable version of a song outlives its hold. 232: only a laptop has an intact copy.
-  # 365: an upload loses its id after a replica stored it. 842: a leased file is overwritten in its folder.
-  foreach(seed 70 232 365 842)
-    simulation_test(sample seed_${seed} kadenza-sim library --seed ${seed})
-  endforeach()
-  simulation_test(sample same_twice ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)
+  simulation_test(sample sample_swarm kadenza-sim seeds --from 1 --count 1 --nodes 300)
+  simulation_test(sample sample_library kadenza-sim libraries --from 1 --count 1)
+  simulation_test(sample sample_sessions kadenza-sim sessions --seed 1 --count 1)
 endif()
+
+# ./test scenarios
+simulation_test(scenarios more_swarms kadenza-sim seeds --from 2 --count 7 --nodes 300)
+simulation_test(scenarios more_libraries kadenza-sim libraries --from 2 --count 5)
+simulation_test(scenarios more_sessions kadenza-sim sessions --seed 2 --count 5)
+foreach(scenario homes cancelled-drain replication conflicts failing-disks cut-off absence wrong-clocks folders search)
+  simulation_test(scenarios ${scenario} kadenza-sim library --seed 1 --scenario ${scenario})
+endforeach()
+# 70: the last playable version of a song outlives its hold. 232: only a laptop has an intact copy.
+# 365: an upload loses its id after a replica stored it. 842: a leased file is overwritten in its folder.
+foreach(seed 70 232 365 842)
+  simulation_test(scenarios seed_${seed} kadenza-sim library --seed ${seed})
+endforeach()
+simulation_test(scenarios same_twice ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)
 
 # ./test simulate. Several processes share the seeds.
 foreach(half 1 2)

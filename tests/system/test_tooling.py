@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """The scripts behind ./test must not report a failure as a success, or overlook a file."""
+import json
 import os
 import shutil
 import socket
@@ -40,10 +41,11 @@ def test_failed_tests_are_named(tmp_path):
 @pytest.mark.parametrize("name, start", [
     ("core_test", "gtest\tcore_test\t*"),
     ("tests/unit/core/base32_test.cpp", "gtest\tcore_test\tBase32."),
-    ("Calls.SayWhichMethodIsUnknown", "gtest\trpc_calls_test\tCalls.SayWhichMethodIsUnknown:"),
+    ("Calls.SayWhichMethodIsUnknown", "gtest\tnetwork_test\tCalls.SayWhichMethodIsUnknown:"),
+    ("tests/unit/middleware", "gtest\tinterface_test\t"),
     ("test_no_hits", "pytest\ttests/system/test_search.py::test_no_hits\t"),
     ("web/tests/e2e/player.test.ts::signing in", "browser\t"),
-], ids=["program", "file", "case", "function", "browser"])
+], ids=["program", "file", "case", "folder", "function", "browser"])
 def test_a_test_is_found_by_name(name, start):
     (line,) = script("find_test.py", name).stdout.splitlines()
     assert line.startswith(start)
@@ -79,6 +81,28 @@ def test_the_list_of_journeys_is_checked(tmp_path, lines, complaint):
     (tmp_path / "list").write_text("\n".join(lines))
     result = script("journeys.py", "check", tmp_path / "list")
     assert (result.returncode, complaint in result.stderr) == (1 if complaint else 0, True), result.stderr
+
+
+@pytest.mark.parametrize("configure, step, warning", [
+    ("", "true", ""),
+    ("", 'echo "(!) a module is imported twice"', "imported twice"),
+    ("", 'echo "[plugin] Building is deprecated"', "deprecated"),
+    ('message(WARNING "an old policy")', "true", "an old policy"),
+], ids=["silent", "of_a_tool", "like_a_step", "of_cmake"])
+def test_a_build_shows_and_records_only_its_warnings(tmp_path, monkeypatch, configure, step, warning):
+    shutil.copytree(REPOSITORY / "scripts", tmp_path / "scripts")
+    (tmp_path / "CMakePresets.json").write_text(json.dumps({
+        "version": 6, "configurePresets": [{"name": "tiny", "generator": "Ninja", "binaryDir": "build/tiny"}],
+        "buildPresets": [{"name": "tiny", "configurePreset": "tiny"}]}))
+    (tmp_path / "CMakeLists.txt").write_text(f"""cmake_minimum_required(VERSION 3.25)
+        project(tiny NONE)
+        {configure}
+        add_custom_target(step COMMAND {step} COMMENT "Making something" VERBATIM)""")
+    monkeypatch.setenv("KADENZA_BUILD_WARNINGS", str(tmp_path / "warnings"))
+    result = script("build", "tiny", "--target", "step", root=tmp_path)
+    recorded = (tmp_path / "warnings").read_text()
+    assert (result.returncode, result.stderr + result.stdout) == (0, recorded)
+    assert warning in recorded if warning else recorded == ""
 
 
 def test_an_isolated_command_has_its_own_ports(hosts):
