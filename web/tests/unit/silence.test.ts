@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { song } from './fixtures';
 
+vi.mock('../../src/router.svelte', () => ({}));
 vi.mock('../../src/storage/database', async () => ({
   ...(await import('./storage')),
   keptSongs: async () => [{ id: 'downloaded', song: song('downloaded') }],
