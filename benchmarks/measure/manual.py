@@ -30,6 +30,7 @@ OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-in
                   "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album"}
 OMITTED_ROWS = {
     "import": "import of",
+    "analysis": "largest difference",
     "audio": "64 KiB ranges|.*64 connections, TLS|.*1 connection, plain",
     "search": ".*(word|prefix|typo|no hit)",
     "peers": "search3, (two words|3-letter|no hit)|getAlbumList2, 500",

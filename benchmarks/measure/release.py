@@ -17,9 +17,13 @@ from measure.subsonic_api import PAGE, Client
 from measure.table import Row, number
 from subsonic import new_app
 
-SLOWER_AT_MOST = 1.1
+SLOWER_AT_MOST = 1.05
 SCANNED_SONGS = 2000
 COMMIT = (REPOSITORY / "tests/system/released/commits").read_text().split()[-1][:7]
+
+
+def program() -> str:
+    return subprocess.check_output([REPOSITORY / "scripts/build_released"], text=True).strip()
 
 
 def library_of_release(bench: Any, binary: str) -> Path:
@@ -75,23 +79,35 @@ def request_rows(bench: Any, nodes: list[Node]) -> Iterator[Row]:
     yield row("Subsonic: getArtists", lambda node: apps[node].path("getArtists"))
     albums = {"type": "alphabeticalByName", "size": PAGE}
     yield row(f"Subsonic: getAlbumList2 of {PAGE}", lambda node: apps[node].path("getAlbumList2", **albums))
+    yield row("Subsonic: 50 newest albums", lambda node: apps[node].path("getAlbumList2", type="newest", size=50))
+    yield compared("memory after these requests (PSS)", "MB", nodes, Node.memory, 1)
 
 
-def scan_rows(bench: Any, programs: list[Node]) -> Iterator[Row]:
+def scan_rows(bench: Any, nodes: list[Node]) -> Iterator[Row]:
     music, names = bench.scratch / "release-music", (f"release-scan-{count}" for count in itertools.count())
     folders.write_songs(music, SCANNED_SONGS)
 
-    def first_scan(program: Node) -> float:
-        node = datasets.standalone(bench, next(names), binary=program.binary)
+    def first_scan(like: Node) -> float:
+        node = datasets.standalone(bench, next(names), binary=like.binary)
         seconds = folders.seconds_until_searchable(node, music, SCANNED_SONGS, f"Song {SCANNED_SONGS - 1}")
         node.kill()
         return seconds
 
-    yield compared(f"scan of {SCANNED_SONGS:,} new files until searchable", "s", programs, first_scan, bench.rounds)
+    yield compared(f"scan of {SCANNED_SONGS:,} new files until searchable", "s", nodes, first_scan, bench.rounds)
+
+    def rescan(node: Node) -> float:
+        return folders.folder_seconds(node, "scan")[0]
+
+    scanned = [datasets.standalone(bench, next(names), binary=node.binary) for node in nodes]
+    for node in scanned:
+        folders.folder_seconds(node, "add", music)
+    for node in scanned:
+        datasets.wait_analysed(node)
+    yield compared(f"scan of {SCANNED_SONGS:,} unchanged files", "s", scanned, rescan, 4 * bench.rounds)
 
 
 def rows(bench: Any) -> Iterator[Row]:
-    binary = subprocess.check_output([REPOSITORY / "scripts/build_released"], text=True).strip()
+    binary = program()
     library = library_of_release(bench, binary)
     nodes = [
         datasets.standalone(bench, "current", library),
