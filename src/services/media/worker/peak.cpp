@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstring>
+#include <limits>
 #include <numbers>
 
 namespace kadenza::services::media {
@@ -98,6 +99,7 @@ void TruePeak::add(std::span<const float> samples) {
     if (loudest < kInaudible || loudest * max_gain_ <= peak_) continue;
     for (const auto& weights : phases_) peak_ = std::max(peak_, filtered_peak(block, weights, channels_));
   }
+  peak_ = std::min(peak_, std::numeric_limits<float>::max());  // a sum of huge samples may overflow
   buffer_.erase(buffer_.begin(), buffer_.end() - static_cast<std::ptrdiff_t>(overlap));
 }
 

@@ -63,6 +63,13 @@ TEST(TruePeak, IsFoundBetweenSamplesThatAreQuieterThanAnEarlierOne) {
   }
 }
 
+TEST(TruePeak, StaysFinite) {
+  TruePeak peak(48'000, 1);
+  peak.add(std::vector(50, 3.3e38F));
+  EXPECT_TRUE(std::isfinite(peak.value()));
+  EXPECT_GE(peak.value(), 3.3e38F);
+}
+
 TEST(Waveform, ShowsTheLoudestChannelWhateverThePacketSize) {
   constexpr std::size_t kFramesPerPoint = 1024;  // enough that bins are merged
   std::vector<float> samples(2 * kFramesPerPoint * core::kWaveformPoints);
