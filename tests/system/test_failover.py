@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """The music plays on: listeners on one node while others die, hang, lose their network or their bits.
 
-Every byte must arrive while the fault lasts. Stalls are bounded in virtual time by streaming_test, and measured by
+Every byte must arrive while the fault lasts. Stalls are bounded in virtual time by replication_test, and measured by
 `./bench --only failover`.
 """
 import threading

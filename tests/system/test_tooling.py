@@ -83,26 +83,41 @@ def test_the_list_of_journeys_is_checked(tmp_path, lines, complaint):
     assert (result.returncode, complaint in result.stderr) == (1 if complaint else 0, True), result.stderr
 
 
-@pytest.mark.parametrize("configure, step, warning", [
-    ("", "true", ""),
-    ("", 'echo "(!) a module is imported twice"', "imported twice"),
-    ("", 'echo "[plugin] Building is deprecated"', "deprecated"),
-    ('message(WARNING "an old policy")', "true", "an old policy"),
-], ids=["silent", "of_a_tool", "like_a_step", "of_cmake"])
-def test_a_build_shows_and_records_only_its_warnings(tmp_path, monkeypatch, configure, step, warning):
+@pytest.fixture
+def build(tmp_path, monkeypatch):
+    """Builds the target `step` of these lines of CMake. Returns the exit code, the output and the recorded warnings."""
     shutil.copytree(REPOSITORY / "scripts", tmp_path / "scripts")
     (tmp_path / "CMakePresets.json").write_text(json.dumps({
         "version": 6, "configurePresets": [{"name": "tiny", "generator": "Ninja", "binaryDir": "build/tiny"}],
         "buildPresets": [{"name": "tiny", "configurePreset": "tiny"}]}))
-    (tmp_path / "CMakeLists.txt").write_text(f"""cmake_minimum_required(VERSION 3.25)
-        project(tiny NONE)
-        {configure}
-        add_custom_target(step COMMAND {step} COMMENT "Making something" VERBATIM)""")
     monkeypatch.setenv("KADENZA_BUILD_WARNINGS", str(tmp_path / "warnings"))
-    result = script("build", "tiny", "--target", "step", root=tmp_path)
-    recorded = (tmp_path / "warnings").read_text()
-    assert (result.returncode, result.stderr + result.stdout) == (0, recorded)
-    assert warning in recorded if warning else recorded == ""
+
+    def run(*lines):
+        project = ["cmake_minimum_required(VERSION 3.25)", "project(tiny NONE)", *lines]
+        (tmp_path / "CMakeLists.txt").write_text("\n".join(project))
+        result = script("build", "tiny", "--target", "step", root=tmp_path)
+        return result.returncode, result.stderr + result.stdout, (tmp_path / "warnings").read_text()
+
+    return run
+
+
+@pytest.mark.parametrize("again", [False, True], ids=["first", "configured_again"])
+@pytest.mark.parametrize("configure, step", [
+    ("", 'echo "(!) a module is deprecated"'),
+    ("", 'echo "[plugin] Building is deprecated"'),
+    ('message(WARNING "a policy is deprecated")', "true"),
+], ids=["of_a_tool", "like_a_step", "of_cmake"])
+def test_a_build_shows_and_records_only_its_warnings(build, configure, step, again):
+    if again:
+        assert build('add_custom_target(step COMMAND true COMMENT "Making something")') == (0, "", "")
+    status, shown, recorded = build(configure, f"add_custom_target(step COMMAND {step} VERBATIM)")
+    assert (status, shown) == (0, recorded) and "deprecated" in recorded
+
+
+def test_an_unfinished_build_records_its_warnings_but_not_its_end(build):
+    status, shown, recorded = build("add_custom_target(first COMMAND echo deprecated)",
+                                    "add_custom_target(step COMMAND false DEPENDS first)")
+    assert status != 0 and "FAILED" in shown and recorded == "deprecated\n"
 
 
 def test_an_isolated_command_has_its_own_ports(hosts):
