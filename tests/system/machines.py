@@ -30,8 +30,8 @@ def operate(node, *arguments, **options):
     return result
 
 
-def token_of(issuer):
-    return operate(issuer, *INVITE).stdout.strip()
+def token_of(issuer, *options):
+    return operate(issuer, *INVITE, *options).stdout.strip()
 
 
 def first_node(host, command=SERVE_FIRST, binary=BINARY):

@@ -48,12 +48,12 @@ def observe(ana, bob):
         wait_until(lambda: node.cli("folder", "scan", "--data", node.data).returncode == 0, "it has caught up")
     wait_backed_up(ana)
     return {"ana": served(ana), "bob": served(bob), "changed": status(ana)["changed"],
-            "deleted": status(bob)["scan"]["deleted"]}
+            "owners": [status(node)["owner"] for node in (ana, bob)], "deleted": status(bob)["scan"]["deleted"]}
 
 
 def record(hosts, binary, archive_path):
     """Writes the archive; returns the section of the record."""
-    ana, bob = nodes = started_pair(hosts, binary)
+    ana, bob = nodes = started_pair(hosts, binary, "--friend", "bob")
     write_shared_albums(ana, bob)
     write_album(music_of(ana), "Tides", 40)
     rest = write_album(music_of(bob), "Long", 50, tracks=12, artist="Bob", seconds=10)

@@ -110,11 +110,11 @@ def write_uploads(node):
     player.command("skip", entry=player.host(kept)["entries"][1]["id"], position_ms=400, paused=True)
 
 
-def started_pair(hosts, binary):
+def started_pair(hosts, binary, *invitation):
     owner, friend = nodes = pair_on(hosts, binary)
     found_cluster(owner)
     (friend.data / "cluster.key").unlink()  # it comes with the join
-    friend.options += ["--join", token_of(owner)]
+    friend.options += ["--join", token_of(owner, *invitation)]
     friend.start()
     wait_connected(nodes)
     return nodes
