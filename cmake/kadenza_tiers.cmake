@@ -2,7 +2,7 @@
 #
 #   hot      search, the catalogue and the HTTP path, with KADENZA_HOT_FLAGS
 #   cold     commands, and code that mostly waits for a disk or the network, with KADENZA_COLD_FLAGS
-#   default  the rest of the program, and the simulator
+#   default  the rest of the program, and the simulator's engine
 #   test     the unit tests, with KADENZA_TEST_FLAGS
 #
 # GCC forces the -O level of a precompiled header on every unit that uses it, without a warning. So each tier has its own.
