@@ -482,7 +482,7 @@ paths:
       description: Only for the admin who owns the folder. A path that is not changed is ignored, and damaged files stay damaged.
       parameters:
         - { name: id, in: path, required: true, schema: { type: string } }
-      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [paths_base32], properties: { paths_base32: { type: array, minItems: 1, maxItems: 1000, items: { type: string } } } } } } }
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [paths_base32], properties: { paths_base32: { type: array, minItems: 1, maxItems: 1000, items: { type: string } }, versions: { type: array, items: { type: string }, description: "The `version` of each file as it was shown. A file that has changed since is skipped." } } } } } }
       responses:
         "200": { description: The number of accepted files., content: { application/json: { schema: { type: object, required: [accepted], properties: { accepted: { type: integer } } } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1802,10 +1802,12 @@ components:
           items:
             allOf:
               - { $ref: "#/components/schemas/Message" }
-              - { type: object, required: [kind], properties: { kind: { enum: [changed, vanished, corrupt, disc_images, paused, uplink, restoring, dropping_old_tags] } } }
+              - { type: object, required: [kind], properties: { kind: { enum: [changed, vanished, corrupt, disc_images, paused, uplink, restoring, dropping_old_tags, tags_removed, ignored, same_disk, forgotten, no_notifications] } } }
         suspect: { $ref: "#/components/schemas/NamedFiles", description: Files that seem damaged. }
         changed: { $ref: "#/components/schemas/NamedFiles", description: Files whose new audio has not been accepted. }
         corrupt: { $ref: "#/components/schemas/NamedFiles", description: Files that were damaged before their first scan. }
+        ignored: { $ref: "#/components/schemas/NamedFiles", description: "The number of audio files that ignore files leave out, and their directories." }
+        replaced: { type: integer, description: Deleted files that another encoding has replaced. }
         restore_test: { $ref: "#/components/schemas/RestoreTest" }
         all_files: { type: boolean, description: Every file is backed up. }
         browsable: { type: boolean, description: Every user can see its directories. }
@@ -1948,6 +1950,7 @@ components:
                   properties:
                     name: { type: string, description: Relative to `directory`. }
                     path_base32: { type: string, description: The exact bytes of its path in the folder. }
+                    version: { type: string, description: Of a changed file. It differs once the audio has changed again. }
                     reason: { $ref: "#/components/schemas/Message" }
     MessageId: { type: string, examples: [song_not_found], description: "The stable id of `detail`, if it has one. po/es.po lists the ids with their texts." }
     MessageArgs:
@@ -2513,6 +2516,7 @@ components:
         path_base32: { type: string, description: The exact bytes of the path. }
         modified_ns: { type: integer, description: The file's modification time. }
         foreign: { type: boolean, description: From another member's folder. Only that member's node can empty it. }
+        last_copy: { type: boolean, description: Nothing outside the trash has its bytes or audio. }
     Trash:
       type: object
       required: [items, next, partial]

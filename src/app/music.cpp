@@ -181,7 +181,8 @@ Result<void> Music::Parts::open_member() {
                  .scrubbed_per_second = 0,  // the library has its own scrub
                  .scrub_every = options.scrub_every,
                  .retention = retention,
-                 .is_deferred = options.is_deferred},
+                 .is_deferred = options.is_deferred,
+                 .own_folders = options.own_folders},
       .is_member = [&document](const core::NodeId& id) { return may_store(*document.view(), id); },
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
       .quorum_advice =
@@ -282,9 +283,9 @@ void Music::Parts::open_view() {
 
 void Music::Parts::open_health() {
   auto find = [this](core::NodeId id, core::Deadline by) { return options.cluster.find_contact(id, by); };
-  health = std::make_unique<ClusterHealth>(
-      ClusterHealth::Parts{options.cluster.document(), options.cluster.peers(), find, options.local.songs(),
-                           options.local.rows(), clock, options.io, options.blocking});
+  health = std::make_unique<ClusterHealth>(ClusterHealth::Parts{
+      options.cluster.document(), options.cluster.peers(), find, options.local.songs(), options.local.rows(),
+      clock, options.io, options.blocking, options.data / "blobs"});
   health->serve(options.cluster.handlers());
   referenced_songs = services::library::make_referenced_songs(
       member->replicator()->editing(), member->replicator(), [this] { return health->inventories(); });

@@ -377,7 +377,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                   .blocking = blocking.get_executor(),
                                   .clock = &clock,
                                   .on_drained = on_drained,
-                                  .is_deferred = is_deferred}));
+                                  .is_deferred = is_deferred,
+                                  .own_folders = [files = deferred_files] { return files->own_folders(); }}));
   cluster_domain = std::make_unique<operations::Domain>(operations::Domain::Parts{
       *cluster, music->network(), accounts(), options, io.get_executor(), blocking.get_executor(), clock});
   start_eraser();
@@ -484,6 +485,8 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
   }
   context.check_writable = [this] { return check_writable(); };
   context.deferred_files = deferred_files;
+  context.notifies = !options.notify.empty();
+  if (cluster) context.self = cluster->document().self();
   if (cluster) context.members = [this] { return distributed::member_names(*cluster->document().view()); };
   context.scrub_passes = [this] { return library->scrub().status().passes; };
   context.users = [this] {

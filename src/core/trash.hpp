@@ -24,6 +24,7 @@ struct TrashEntry {
   std::optional<Song> song;  ///< the song that it belongs to, which may be removed
   std::string folder;        ///< the id of the library folder that held it; empty if a song did
   bool foreign = false;      ///< from another member's folder, so Trash::empty() skips it
+  bool last_copy = false;    ///< nothing outside the trash has its bytes or audio
 };
 
 /// Audio that a song keeps beside the file that it plays.

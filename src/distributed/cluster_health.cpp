@@ -8,8 +8,11 @@
 #include <string>
 
 #include <boost/asio/strand.hpp>
+#include <sys/stat.h>
 
 #include "core/await_on.hpp"
+#include "core/blocking.hpp"
+#include "core/disk_id.hpp"
 #include "core/features.hpp"
 #include "distributed/repair/lanes.hpp"
 
@@ -38,6 +41,12 @@ core::Task<core::Result<v1::InventoryReply>> ClusterHealth::serve_inventory(v1::
   }
   if (!own) {
     auto listed = co_await services::library::own_inventory(parts_.songs);
+    auto identify = [this] {
+      struct stat status {};
+      return ::stat(parts_.audio_folder.c_str(), &status) == 0 ? core::disk_id(status.st_dev) : std::string();
+    };
+    // Only a disk that has just answered, so that a hung mount blocks no shared thread.
+    if (listed.node.counted) listed.disk_id = co_await core::run_on(parts_.blocking, std::move(identify));
     own = std::make_shared<const NodeInventory>(std::move(listed));
   }
   const auto first = std::ranges::lower_bound(own->copies, request.from());
@@ -50,6 +59,7 @@ core::Task<core::Result<v1::InventoryReply>> ClusterHealth::serve_inventory(v1::
   }
   reply.set_more(last != own->copies.end());
   reply.set_listed(own->node.counted);
+  reply.set_disk_id(own->disk_id);
   reply.set_disk_state(static_cast<std::uint32_t>(own->node.disk->state));
   reply.set_free_bytes(own->node.disk->free_bytes);
   const std::lock_guard lock(mutex_);
@@ -73,6 +83,7 @@ core::Task<core::Result<ClusterHealth::NodeInventory>> ClusterHealth::fetch_inve
     }
     found.node.disk = core::DiskStatus{static_cast<core::DiskState>(page.disk_state()), page.free_bytes()};
     found.node.counted = page.listed();
+    found.disk_id = page.disk_id();
     found.copies.insert(found.copies.end(), page.fingerprints().begin(), page.fingerprints().end());
     found.by_reference.insert(found.by_reference.end(), page.in_place().begin(), page.in_place().end());
     found.offline.insert(found.offline.end(), page.offline().begin(), page.offline().end());

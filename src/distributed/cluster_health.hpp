@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -34,6 +35,7 @@ class ClusterHealth {
     const core::Clock& clock;
     boost::asio::any_io_executor executor;
     boost::asio::any_io_executor blocking;
+    std::filesystem::path audio_folder = {};
   };
   explicit ClusterHealth(Parts parts) : parts_(std::move(parts)) {}
 

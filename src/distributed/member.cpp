@@ -76,6 +76,7 @@ Member::Member(Parts parts)
                                          .executor = parts_.executor,
                                          .settings = settings_,
                                          .enrolled = parts_.enrolled,
+                                         .member_names = parts_.member_names,
                                          .announce =
                                              [this](core::Song song, core::Deadline deadline) {
                                                return catalogue_->announce(std::move(song), deadline);

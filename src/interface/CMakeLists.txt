@@ -13,6 +13,7 @@ kadenza_library(kadenza_interface COLD
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
           folder/folder_command.cpp folder/folder_view.cpp folder/restore_command.cpp folder/restore_target.cpp
+          folder/folder_options.cpp folder/give_up_commands.cpp preview_view.cpp
           folder/folder_restore.cpp folder/restore_reporter.cpp folder/restore_selection.cpp
           importing/history_sender.cpp importing/import_command.cpp importing/import_files.cpp importing/import_view.cpp
           importing/navidrome_database.cpp importing/navidrome_import.cpp importing/subsonic_server.cpp

@@ -44,9 +44,11 @@ class FolderSource {
   /// The JSON of GET /api/v1/folders/{id}/changes. kNotFound unless this node reads the folder.
   virtual core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) = 0;
   /// Moves the earlier audio of these changed files to the trash, and returns their number. kForbidden unless
-  /// `by` owns the folder.
+  /// `by` owns the folder. Unless `versions` is empty, it skips files whose version in changes() is not among
+  /// them.
   virtual core::Task<core::Result<std::uint64_t>> accept_changed(std::string id,
                                                                  std::vector<std::string> paths,
+                                                                 std::vector<std::string> versions,
                                                                  core::Principal by) = 0;
 
   /// Of the browsable folders of all nodes.

@@ -77,7 +77,8 @@ core::Task<core::Result<std::string>> accept_changes(Environment& environment, R
   KADENZA_CO_TRY(auto paths, accepted_paths_in(body));
   std::string id(request.argument);
   KADENZA_CO_TRY(const auto accepted, co_await environment.folders->accept_changed(
-                                          std::move(id), std::move(paths), *request.principal));
+                                          std::move(id), std::move(paths), core::json_texts(body, "versions"),
+                                          *request.principal));
   co_return fmt::format(R"({{"accepted":{}}})", accepted);
 }
 

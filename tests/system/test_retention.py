@@ -10,7 +10,7 @@ from random import Random
 
 import pytest
 from kadenza import BINARY
-from retention import machine_steps, scenarios, steps
+from retention import habit_steps, machine_steps, scenarios, steps  # noqa: F401 (importing registers the steps)
 from retention.model import RETENTION_DAYS
 from retention.pool import pool
 from retention.run import Run

@@ -21,14 +21,14 @@ namespace kadenza::distributed::repair {
 
 /// Decides which copies of other nodes this one does not fetch, although it is their replica: the versions
 /// that a retag has replaced in its own library folders (docs/design/decisions/holds.md), and the files that
-/// a restore will write to one.
+/// a restore will write to one or that DeletedCopies declines.
 ///
 /// They would make the Merkle trees differ everywhere for 30 days. So a comparison with a node counts the
 /// declined copies of that node as present here. Nothing else does, and no lease is granted for them.
 /// Thread-safe, but refresh() and filter() are called by one coroutine.
 class DeclinedCopies {
  public:
-  /// Whether a restore will bring the file of this RowVersion::version. Called on any thread.
+  /// Whether the file of this RowVersion::version is not wanted for now. Called on any thread.
   using IsDeferred = std::function<bool(std::uint64_t)>;
 
   /// All of it outlives the object. Without `rows`, nothing is declined.

@@ -66,8 +66,11 @@ SongRepair::SongRepair(Parts parts)
       promises_(parts_.clock, parts_.options.schedule.promise),
       referenced_({parts_.songs.references(), parts_.rows, parts_.directory, held_, promises_, parts_.clock,
                    parts_.grace}),
+      deleted_({parts_.rows, parts_.songs, held_, referenced_, promises_, parts_.clock,
+                parts_.options.own_folders}),
       declined_({parts_.rows, parts_.directory, held_, referenced_, parts_.clock,
-                 parts_.settings.partition_bits, parts_.grace, parts_.options.is_deferred}),
+                 parts_.settings.partition_bits, parts_.grace,
+                 [this](std::uint64_t file) { return is_deferred(file); }}),
       custody_(
           {parts_.directory, held_, referenced_, promises_, parts_.songs, reading_, parts_.clock,
            parts_.timers, parts_.settings,
@@ -213,6 +216,7 @@ core::Task<void> SongRepair::run() {
     if (occasions_.members_changed()) mender_.retry_now();
     auto round = co_await compare_with(std::move(others));
     const bool moves = co_await hand_over(round);
+    const bool frees = co_await make_room(round);
     const bool at_once = round.more;
     const auto backlog = std::ranges::count_if(
         round.lacking, [this](const auto& song) { return referenced_.is_reference(song.first); });
@@ -223,13 +227,14 @@ core::Task<void> SongRepair::run() {
       occasions_.go_on();
     } else {
       if (rest > core::Duration::zero()) co_await parts_.timers.sleep_until(parts_.clock.now() + rest);
-      co_await occasions_.wait(moves);
+      co_await occasions_.wait(moves || frees);
     }
   }
 }
 
 core::Task<SongRepair::Round> SongRepair::compare_with(std::vector<kademlia::Contact> others) {
   const bool lost_reference = co_await referenced_.refresh();
+  co_await deleted_.refresh();
   const bool undecided = co_await declined_.refresh();
   if (undecided) occasions_.note_write();
   if (space_freed_.exchange(false)) postponed_.clear();
@@ -333,7 +338,7 @@ core::Task<void> SongRepair::fetch_all(kademlia::Contact source, Wanted& wanted,
 }
 
 core::Task<void> SongRepair::fetch_one(kademlia::Contact source, HeldCopy wanted, Round& round) {
-  if (parts_.options.is_deferred(wanted.version.version)) co_return;  // since the comparison
+  if (is_deferred(wanted.version.version)) co_return;  // since the comparison
   const auto copied = co_await copy(source, wanted);
   if (copied == 0) co_return;
   round.more = true;
@@ -378,6 +383,17 @@ core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wa
     state.bytes_to_move -= std::min(state.bytes_to_move, wanted.bytes);
   });
   co_return *copied;
+}
+
+core::Task<bool> SongRepair::make_room(const Round& round) {
+  const auto used = parts_.songs.used_bytes(), capacity = parts_.songs.capacity_bytes();
+  if ((!lacks_space_ && used <= capacity) || used + round.bytes <= capacity || parts_.directory.is_leaving())
+    co_return false;
+  std::vector<kademlia::Contact> others;
+  for (const auto& other : parts_.directory.nearby()) {
+    if (!other.silent) others.push_back(other.contact);
+  }
+  co_return co_await deleted_.make_room(used + round.bytes - capacity, std::move(others), handoff_source_);
 }
 
 /// True when it goes on soon.

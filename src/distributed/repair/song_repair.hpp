@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <string>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -25,6 +26,7 @@
 #include "distributed/repair/comparison.hpp"
 #include "distributed/repair/custody.hpp"
 #include "distributed/repair/declined_copies.hpp"
+#include "distributed/repair/deleted_copies.hpp"
 #include "distributed/repair/duties.hpp"
 #include "distributed/repair/fetcher.hpp"
 #include "distributed/repair/hand_over.hpp"
@@ -58,6 +60,7 @@ class SongRepair {
     core::Duration scrub_every = std::chrono::hours(24 * 7);
     Retention::Options retention = {};
     DeclinedCopies::IsDeferred is_deferred = [](std::uint64_t) { return false; };
+    DeletedCopies::OwnFolders own_folders = [] { return std::vector<std::string>(); };
   };
   struct Parts {
     placement::Directory& directory;
@@ -113,6 +116,10 @@ class SongRepair {
   core::Task<void> fetch_one(kademlia::Contact source, HeldCopy wanted, Round& round);
   core::Task<std::uint64_t> copy(kademlia::Contact source, HeldCopy wanted);
   core::Task<bool> hand_over(const Round& round);
+  core::Task<bool> make_room(const Round& round);
+  bool is_deferred(std::uint64_t file) const {
+    return parts_.options.is_deferred(file) || deleted_.declines(file);
+  }
   std::vector<Offer> surplus() const;
   /// Takes the files in library folders out of `surplus` and `lacking`; returns those to offer now.
   core::Task<std::vector<Offer>> take_referenced(std::vector<Offer>& surplus, std::vector<Offer>& lacking);
@@ -139,6 +146,7 @@ class SongRepair {
   Mender mender_;
   Promises promises_;
   ReferencedCopies referenced_;
+  DeletedCopies deleted_;
   DeclinedCopies declined_;
   Custody custody_;
   SongHandoff handoff_source_;

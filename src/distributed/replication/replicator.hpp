@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -49,6 +50,7 @@ class Replicator final : public services::library::Replication,
     boost::asio::any_io_executor executor;  ///< an io_context's, for what goes on after the answer
     cluster::LiveSettings settings;
     std::function<std::size_t()> enrolled;  ///< M: members of the cluster, this one included
+    std::function<std::map<core::NodeId, std::string>()> member_names = {};  ///< may be empty
     /// Tells the catalogue of a song that was stored; true when its row is durable there.
     std::function<core::Task<bool>(core::Song, core::Deadline)> announce;
     /// Returns the error of an upload that lacks its quorum, with advice added. May be empty.
@@ -82,6 +84,9 @@ class Replicator final : public services::library::Replication,
   core::Task<bool> is_backed_up(core::Song row, core::Deadline deadline) override;
   std::optional<core::NodeId> node() const override { return self(); }
   bool is_member(const core::NodeId& id) const override { return parts_.directory.is_member(id); }
+  std::map<core::NodeId, std::string> member_names() const override {
+    return parts_.member_names ? parts_.member_names() : std::map<core::NodeId, std::string>();
+  }
   bool is_admin(const std::string& owner) const override { return parts_.is_admin && parts_.is_admin(owner); }
 
   core::NodeId self() const override { return parts_.directory.self().id; }

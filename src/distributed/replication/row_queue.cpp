@@ -5,10 +5,12 @@
 #include <exception>
 #include <vector>
 
+#include <boost/asio/error.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/strand.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/system/system_error.hpp>
 
 #include "core/log.hpp"
 #include "core/spawn.hpp"
@@ -61,7 +63,12 @@ core::Task<void> RowQueue::run(Owner owner, Item item) {
   try {
     retry = co_await job_(item);
   } catch (const std::exception& exception) {
-    core::log::debug("background work on song {} has failed: {}", item.id.text(), exception.what());
+    const auto* system = dynamic_cast<const boost::system::system_error*>(&exception);
+    if (system == nullptr || system->code() != boost::asio::error::operation_aborted) {
+      retry = std::chrono::seconds(1U << std::min(item.attempt, 12U));
+      core::log::warn("background work on song {} has failed, and will be retried: {}", item.id.text(),
+                      exception.what());
+    }
   }
   finish(item.id, retry);
   dispatch(owner);

@@ -20,8 +20,10 @@
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "interface/command_line.hpp"
+#include "interface/folder/folder_options.hpp"
 #include "interface/folder/folder_restore.hpp"
 #include "interface/folder/folder_view.hpp"
+#include "interface/folder/give_up_commands.hpp"
 #include "interface/folder/restore_selection.hpp"
 #include "interface/folder/seed_command.hpp"
 #include "interface/folder/verify_command.hpp"
@@ -32,37 +34,6 @@
 
 namespace kadenza::interface {
 namespace {
-
-struct FolderOptions {
-  std::string folder, owner, id, encoding;
-  std::optional<std::string> at, label;
-  std::vector<std::string> exclude;
-  bool guess = false, release_copies = false, full = false, no_wait = false, files = false, all = false;
-  bool no_guess = false, forget = false, all_files = false, no_all_files = false, check = false,
-       confirmed = false, songs = false;
-  bool keep_old_tags = false, browsable = false, no_browsable = false;
-  RestoreOptions restore;
-};
-
-/// A word that is no directory here is an id.
-std::string folder_selector(const std::string& given) {
-  std::error_code ignored;
-  const bool is_path = given.find('/') != std::string::npos || std::filesystem::is_directory(given, ignored);
-  return valid_utf8(is_path ? absolute_folder(given) : given);
-}
-
-using FolderPrinter = std::function<void(const boost::json::value&)>;
-
-ExitCode show_folder_answer(const CommandLine& line, Console& console,
-                            const core::Result<boost::json::value>& answer, const FolderPrinter& print) {
-  if (!answer) return failed(console, answer.error(), line.client.json);
-  if (line.client.json) {
-    console.out << boost::json::serialize(*answer) << '\n';
-  } else {
-    print(*answer);
-  }
-  return ExitCode::kOk;
-}
 
 /// Follows the scan that `folder` was asked for, and returns the folder as it is afterwards.
 core::Result<boost::json::value> await_folder_scan(const CommandLine& line, Console& console,
@@ -81,10 +52,6 @@ core::Result<boost::json::value> await_folder_scan(const CommandLine& line, Cons
     const auto done = static_cast<std::int64_t>(core::json_number(core::json_at(now, "/scan/bytes_done")));
     progress.moved(done - std::exchange(shown, done));
   }
-}
-
-std::unexpected<core::Error> not_confirmed() {
-  return core::fail(core::Errc::kConflict, tr("Nothing was deleted. Confirm at a terminal, or add --yes."));
 }
 
 bool has_folder_problem(const boost::json::value& folder) {
@@ -112,7 +79,17 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
   boost::json::array exclude;
   for (const auto& pattern : options.exclude) exclude.emplace_back(valid_utf8(pattern));
   if (!exclude.empty()) params["exclude"] = std::move(exclude);
-  auto folder = ask_node(line.data_folder(), "folder.add", std::move(params));
+  if (options.release_copies)
+    (void)preview_released_copies(line, options, console);  // a new folder has none yet
+  params["can_ask"] = asks_first(line, options);
+  auto folder = ask_node(line.data_folder(), "folder.add", params);
+  if (!folder && folder.error().detail.id() == "folder_takeover_question") {
+    console.err << printable(translated(folder.error().detail)) << '\n';
+    params["can_ask"] = false;
+    folder = confirms(console, tr("Take it over? [y/N] "))
+                 ? ask_node(line.data_folder(), "folder.add", params)
+                 : core::fail(core::Errc::kConflict, tr("The folder was not added."));
+  }
   if (folder && !line.client.json && core::json_flag(*folder, "recognised"))
     console.out << trf("This is the folder {} of a lost node. It continues here with its options.",
                        text_of(*folder, "id"))
@@ -138,11 +115,20 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
 }
 
 ExitCode run_folder_scan(const CommandLine& line, const FolderOptions& options, Console& console) {
+  core::Result<boost::json::value> previews;
+  if (options.release_copies) previews = preview_released_copies(line, options, console);
+  if (options.restore.dry_run) {
+    if (previews) previews = boost::json::object{{"dry_run", true}, {"previews", *previews}};
+    return show_folder_answer(line, console, previews, [&](const boost::json::value&) {
+      console.out << tr("This was a dry run. Nothing was changed.") << '\n';
+    });
+  }
   auto answer = ask_node(line.data_folder(), "folder.scan",
                          {{"folder", folder_selector(options.folder)},
                           {"full", options.full},
                           {"release_copies", options.release_copies}});
   if (!answer) return failed(console, answer.error(), line.client.json);
+  if (previews && previews->is_object()) answer->as_object()["previews"] = *previews;
   if (options.no_wait) {
     return show_folder_answer(line, console, answer,
                               [&](const boost::json::value& begun) { print_folder_list(console, begun); });
@@ -198,146 +184,6 @@ ExitCode run_folder_status(const CommandLine& line, const FolderOptions& options
                                                                                  : ExitCode::kFailed;
 }
 
-void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
-  for (const auto& song : list_of(pruned, "in_use")) {
-    out << trf("In use: {} – {} (stars: {}, playlist entries: {})", text_of(song, "artist"),
-               text_of(song, "title"), core::json_number(song, "stars"),
-               core::json_number(song, "playlist_entries"))
-        << '\n';
-  }
-}
-
-/// Only at a terminal, so that scripts keep working: what they give up goes to the trash.
-bool asks_first(const CommandLine& line, const FolderOptions& options) {
-  return !options.confirmed && !options.restore.dry_run && !line.client.json && ::isatty(STDIN_FILENO) != 0;
-}
-
-core::Result<void> confirm_prune(const CommandLine& line, const FolderOptions& options, Console& console) {
-  if (!asks_first(line, options)) return {};
-  const boost::json::object params{{"folder", folder_selector(options.folder)},
-                                   {"all", options.all},
-                                   {"songs", options.songs},
-                                   {"dry_run", true}};
-  KADENZA_TRY(const auto planned, ask_node(line.data_folder(), "folder.prune", params));
-  print_songs_in_use(planned, console.err);
-  if (list_of(planned, "in_use").empty() || confirms(console, tr("Remove these songs too? [y/N] ")))
-    return {};
-  return not_confirmed();
-}
-
-ExitCode run_folder_prune(const CommandLine& line, const FolderOptions& options, Console& console) {
-  if (const auto confirmed = confirm_prune(line, options, console); !confirmed)
-    return failed(console, confirmed.error(), line.client.json);
-  const auto answer = ask_node(line.data_folder(), "folder.prune",
-                               {{"folder", folder_selector(options.folder)},
-                                {"all", options.all},
-                                {"dry_run", options.restore.dry_run}});
-  return show_folder_answer(line, console, answer, [&](const boost::json::value& pruned) {
-    print_songs_in_use(pruned, console.out);
-    for (const auto& song : list_of(pruned, "songs"))
-      console.out << text_of(song, "artist") << " – " << text_of(song, "title") << '\n';
-    const auto removed = core::json_number(pruned, "removed"), kept = core::json_number(pruned, "kept");
-    console.out << (options.restore.dry_run ? trf("Songs to remove: {}.", removed)
-                                            : trf("Songs removed: {}.", removed))
-                << '\n';
-    if (const auto released = core::json_number(pruned, "released"); released > 0) {
-      console.out << (options.restore.dry_run ? trf("Files to move to the trash: {}.", released)
-                                              : trf("Files moved to the trash: {}.", released))
-                  << '\n';
-    }
-    if (kept > 0)
-      console.out << trf("Songs of deleted files that may have another copy: {}. --all removes them too.",
-                         kept)
-                  << '\n';
-    print_warnings(pruned, console.err);
-  });
-}
-
-/// The songs go first: once the folder is forgotten, `folder list` no longer shows the id for a retry.
-core::Result<boost::json::value> forget_with_songs(const CommandLine& line, const FolderOptions& options,
-                                                   Console& console) {
-  KADENZA_TRY_VOID(confirm_prune(line, options, console));
-  const auto id = folder_selector(options.folder);
-  KADENZA_TRY(auto pruned, ask_node(line.data_folder(), "folder.prune", {{"folder", id}, {"songs", true}}));
-  auto forgotten = ask_node(line.data_folder(), "folder.remove", {{"folder", id}, {"forget", true}});
-  if (!forgotten && forgotten.error().code != core::Errc::kNotFound) return forgotten;
-  return pruned;
-}
-
-core::Result<void> confirm_forgetting(const CommandLine& line, const FolderOptions& options,
-                                      Console& console) {
-  if (!options.forget || !asks_first(line, options)) return {};
-  const auto found =
-      ask_node(line.data_folder(), "folder.find", {{"folder", folder_selector(options.folder)}});
-  if (!found && options.songs) return {};  // it may be forgotten already
-  if (!found) return std::unexpected(found.error());
-  const auto question =
-      trf("This gives up the backup of {} on {}, which may be its only copy if that disk or machine "
-          "is gone. Forget it? [y/N] ",
-          text_of(*found, "path"), text_of(*found, "node"));
-  return confirms(console, question) ? core::Result<void>() : not_confirmed();
-}
-
-ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options, Console& console) {
-  if (const auto confirmed = confirm_forgetting(line, options, console); !confirmed)
-    return failed(console, confirmed.error(), line.client.json);
-  if (options.songs) {
-    return show_folder_answer(line, console, forget_with_songs(line, options, console),
-                              [&](const boost::json::value& pruned) {
-                                console.out << trf("The folder is forgotten. Songs moved to the trash: {}. "
-                                                   "Their space is freed after 30 days.",
-                                                   core::json_number(pruned, "removed"))
-                                            << '\n';
-                                print_warnings(pruned, console.err);
-                              });
-  }
-  const auto answer = ask_node(line.data_folder(), "folder.remove",
-                               {{"folder", folder_selector(options.folder)}, {"forget", options.forget}});
-  return show_folder_answer(line, console, answer, [&](const boost::json::value& folder) {
-    if (options.forget) {
-      console.out << trf(
-          "{} is forgotten; its files and songs were not changed. “kadenza trash list” shows what is left of "
-          "its backup.",
-          text_of(folder, "path"));
-      if (core::json_flag(folder, "node_left"))
-        console.out << '\n'
-                    << trf("To move the songs that only it had to the trash, run “kadenza folder remove {} "
-                           "--forget --songs”.",
-                           text_of(folder, "id"));
-    } else {
-      console.out << trf(
-          "The node no longer reads {}; its files were not changed. If another node has taken it over, you "
-          "are done. Otherwise, songs without another copy are missing until you add it again, or remove "
-          "them with “kadenza folder prune {}”.",
-          text_of(folder, "path"), text_of(folder, "id"));
-    }
-    console.out << '\n';
-  });
-}
-
-/// A file or directory in one of this node's folders.
-struct FolderPlace {
-  std::string id, root;
-  std::string path;  ///< relative; empty for the whole folder
-
-  boost::json::object params() const { return {{"folder", id}, {"path_base32", path_base32(path)}}; }
-};
-
-/// `given` is a folder's id or a path, which need not exist; empty means the only folder.
-core::Result<FolderPlace> find_place(const CommandLine& line, const std::string& given) {
-  KADENZA_TRY(const auto answer, ask_node(line.data_folder(), "folder.progress", {}));
-  const auto& folders = list_of(answer, "folders");
-  for (const auto& folder : folders) {
-    FolderPlace place{text_of(folder, "id"), std::string(folder.at("path").as_string()), {}};
-    if (given == place.id || (given.empty() && folders.size() == 1)) return place;
-    if (given.empty()) continue;
-    if (const auto within = path_within(place.root, absolute_folder(given)))
-      return FolderPlace{place.id, place.root, *within};
-  }
-  return core::fail(core::Errc::kNotFound, tr("Give the whole path of a library folder of this node, or of a "
-                                              "file in one. See “kadenza folder list”."));
-}
-
 /// Scans the folder, reading its suspect files again. Fails if it is offline.
 core::Result<void> rescan_suspects(const CommandLine& line, const FolderPlace& place, Console& console) {
   const boost::json::object params{{"folder", place.id}, {"suspect", true}};
@@ -386,70 +232,6 @@ ExitCode run_folder_repair(const CommandLine& line, const FolderOptions& options
                   << '\n';
   });
   return answer && core::json_number(*answer, "failed") > 0 ? ExitCode::kFailed : shown;
-}
-
-ExitCode run_folder_accept(const CommandLine& line, const FolderOptions& options, Console& console) {
-  const auto place = find_place(line, options.folder);
-  if (!place) return failed(console, place.error(), line.client.json);
-  const auto answer = ask_node(line.data_folder(), "folder.accept", place->params());
-  return show_folder_answer(line, console, answer, [&](const boost::json::value& done) {
-    console.out << trf("Changes accepted: {}.", core::json_number(done, "accepted")) << '\n';
-  });
-}
-
-ExitCode run_drop_old_tags(const CommandLine& line, const FolderOptions& options, Console& console) {
-  if (!options.keep_old_tags && !options.confirmed &&
-      !confirms(console, tr("Delete the earlier tags and embedded covers of retagged files from the backup? "
-                            "This cannot be undone. [y/N] ")))
-    return failed(console, not_confirmed().error(), line.client.json);
-  const auto answer =
-      ask_node(line.data_folder(), "folder.drop_old_tags",
-               {{"folder", folder_selector(options.folder)}, {"cancel", options.keep_old_tags}});
-  return show_folder_answer(line, console, answer, [&](const boost::json::value&) {
-    console.out << (options.keep_old_tags
-                        ? tr("The remaining old versions stay in the trash for their 30 days.")
-                        : tr("Each old version is deleted once its new one is verified, until the backup has "
-                             "caught up. See “kadenza folder status”."))
-                << '\n';
-  });
-}
-
-void print_erased(const boost::json::value& answer, std::ostream& out) {
-  const auto count = core::json_number(answer, "erased");
-  const auto size = format_bytes(static_cast<double>(core::json_number(answer, "bytes")));
-  out << (core::json_flag(answer, "dry_run")
-              ? trf("Files and versions to erase from the backup: {} ({}).", count, size)
-              : trf("Files and versions erased from the backup: {} ({}). The path is now excluded; nothing "
-                    "in the folder was changed.",
-                    count, size))
-      << '\n';
-  for (const auto& holder : list_of(answer, "still_held"))
-    out << printable(translated(core::message_in(holder))) << '\n';
-  print_warnings(answer, out);
-}
-
-core::Result<boost::json::value> erase_place(const CommandLine& line, const FolderOptions& options,
-                                             Console& console) {
-  KADENZA_TRY(const auto place, find_place(line, options.folder));
-  if (options.restore.dry_run || !options.confirmed) {
-    auto params = place.params();
-    params["dry_run"] = true;
-    auto planned = ask_node(line.data_folder(), "folder.erase", std::move(params));
-    if (!planned || options.restore.dry_run) return planned;
-    print_erased(*planned, console.err);
-    if (!confirms(console, tr("Delete these files from every node? This cannot be undone. [y/N] ")))
-      return not_confirmed();
-  }
-  return ask_node(line.data_folder(), "folder.erase", place.params());
-}
-
-ExitCode run_folder_erase(const CommandLine& line, const FolderOptions& options, Console& console) {
-  const auto answer = erase_place(line, options, console);
-  const auto shown = show_folder_answer(
-      line, console, answer, [&](const boost::json::value& erased) { print_erased(erased, console.out); });
-  if (!answer || core::json_flag(*answer, "complete")) return shown;
-  console.err << tr("A node that is offline may still have a copy. Run this again when it is back.") << '\n';
-  return ExitCode::kFailed;
 }
 
 using FolderRunner = ExitCode (*)(const CommandLine&, const FolderOptions&, Console&);
@@ -524,7 +306,7 @@ void add_folder_command(CommandLine& line) {
     of->add_flag("--no-wait", options->no_wait, tr("Do not wait for the scan"));
   };
   const auto dry_run = [&options](CLI::App* of) {
-    of->add_flag("--dry-run", options->restore.dry_run, tr("Only say what would happen"));
+    return of->add_flag("--dry-run", options->restore.dry_run, tr("Only say what would happen"));
   };
 
   auto* add = command("add", tr("Add a folder to the library without copying it"), run_folder_add);
@@ -565,6 +347,7 @@ void add_folder_command(CommandLine& line) {
   selector(scan);
   scan->add_flag("--full", options->full, tr("Read unchanged files too"));
   scan_flags(scan);
+  dry_run(scan)->needs("--release-copies");
 
   selector(command("verify", tr("Test the backup by restoring a sample from the other nodes"),
                    [](const CommandLine& given, const FolderOptions& chosen, Console& console) {
@@ -580,6 +363,7 @@ void add_folder_command(CommandLine& line) {
   remove->add_flag("--songs", options->songs, tr("Also move the songs that no other folder has to the trash"))
       ->needs("--forget");
 
+  dry_run(remove)->needs("--forget");
   auto* restore = command("restore", tr("Write a folder's files back; overwrites nothing"), run_restore_with);
   restore->add_option("FOLDER", options->folder, tr("The folder's path or id, or a file or directory in it"));
   restore->add_option("PATH", options->restore.within, tr("Only this file or directory, relative to FOLDER"));
@@ -592,6 +376,10 @@ void add_folder_command(CommandLine& line) {
       ->type_name(tr("DATE"));
   restore->add_flag("--skip-deleted", options->restore.skip_deleted,
                     tr("Leave out files that were deleted from the folder"));
+  restore
+      ->add_flag("--replaced", options->restore.replaced,
+                 tr("Also write deleted files that another encoding has replaced"))
+      ->excludes("--skip-deleted");
   restore->add_flag("--other-rips", options->restore.other_rips,
                     tr("Write another rip of the song if the original file is not stored"));
   restore
@@ -603,11 +391,10 @@ void add_folder_command(CommandLine& line) {
   restore->add_flag("--cancel", options->restore.cancel, tr("Give up an unfinished restore"))
       ->excludes("--dry-run");
 
-  auto* prune =
-      command("prune", tr("Move backups of deleted files to the trash, and remove songs that have no copy"),
-              run_folder_prune);
-  selector(prune);
-  prune->add_flag("--all", options->all, tr("Also remove the songs that have a copy"));
+  auto* prune = command("prune", tr("Remove the songs of deleted files that have no copy"), run_folder_prune);
+  prune->add_option("FOLDER", options->folder, tr("The folder's path or id, or a file or directory in it"));
+  prune->add_flag("--all", options->all,
+                  tr("Also move the backups of deleted files to the trash, with their songs"));
   dry_run(prune);
 
   const auto place = [&options](CLI::App* of) {
@@ -619,19 +406,22 @@ void add_folder_command(CommandLine& line) {
   repair->add_flag("--changed", options->restore.originals,
                    tr("Also undo the last change of each file whose audio has changed"));
   dry_run(repair);
-  place(command("accept", tr("Keep changed or damaged files, and move their earlier audio to the trash"),
-                run_folder_accept))
-      ->required();
+  auto* accept =
+      command("accept", tr("Keep changed or damaged files, and move their earlier audio to the trash"),
+              run_folder_accept);
+  place(accept)->required();
+  dry_run(accept);
   auto* drop =
       command("drop-old-tags", tr("Make room for a retag by deleting the versions with the old tags"),
               run_drop_old_tags);
   selector(drop);
   drop->add_flag("--cancel", options->keep_old_tags, tr("Keep the old versions that are left"));
+  dry_run(drop)->excludes("--cancel");
   auto* erase = command("erase", tr("Delete a file's backup from every node now, and exclude the file"),
                         run_folder_erase);
   place(erase)->required();
   dry_run(erase);
-  for (CLI::App* asking : {prune, drop, erase, restore, remove})
+  for (CLI::App* asking : {add, accept, prune, drop, erase, restore, remove})
     asking->add_flag("--yes", options->confirmed, tr("Do not ask"));
   for (CLI::App* added : commands) line.add_node_options(*added);
 }

@@ -52,6 +52,15 @@ std::string add_command_for(const RestoreOptions& options, const boost::json::va
 void print_omissions(const boost::json::value& report, Console& console) {
   if (const auto count = core::json_number(report, "skipped"); count > 0)
     console.out << trf("Deleted files that were skipped: {}.", count) << '\n';
+  if (const auto count = core::json_number(report, "replaced"); count > 0)
+    console.out << trf("Deleted files that were left out, because another encoding has replaced them: {}. To "
+                       "write them too, add --replaced.",
+                       count)
+                << '\n';
+  if (const auto count = core::json_number(report, "newer"); count > 0)
+    console.out << trf("Files that have changed on this disk since their backup, and stay as they are: {}.",
+                       count)
+                << '\n';
   if (core::json_number(report, "skipped") >
       core::json_number(report, "restored") + core::json_number(report, "present"))
     console.out << tr("That is most of the folder. If they were lost with a disk, run this without "
@@ -151,7 +160,15 @@ class FolderRestore {
     if (!is_named) KADENZA_TRY_VOID(check_not_a_friends());
     KADENZA_TRY_VOID(offer_takeover(is_named));
     KADENZA_TRY_VOID(confirm_mixing());
-    KADENZA_TRY(const auto backup, list_backup(options_));
+    KADENZA_TRY(auto backup, list_backup(options_));
+    if (has_disk_survived(backup)) {
+      options_.skip_deleted = options_.keeps_newer = true;
+      KADENZA_TRY(backup, list_backup(options_));
+      if (!options_.json && backup.skipped > 0)
+        console_.out << tr("This disk still has the folder, so files that were deleted from it stay in the "
+                           "backup. To get an album back, restore its directory.")
+                     << '\n';
+    }
     KADENZA_TRY_VOID(check_not_empty(backup));
     const auto absent = absent_of(backup);
     if (absent.files == 0) KADENZA_TRY_VOID(check_namesakes());
@@ -208,6 +225,8 @@ class FolderRestore {
     return boost::json::value(std::move(report));
   }
 
+  bool reads_it() const { return reads_it_; }
+
   void print_next_step(const boost::json::value& report) const {
     auto& out = console_.out;
     if (options_.at && options_.to.empty() && core::json_number(report, "failed") > 0)
@@ -215,7 +234,8 @@ class FolderRestore {
           << '\n';
     if (const auto* unfinished = report.as_object().if_contains("unfinished")) {
       out << printable(translated(core::message_in(*unfinished))) << '\n';
-    } else if (options_.dry_run || options_.originals || !options_.within.empty() || is_in_memory()) {
+    } else if (options_.dry_run || options_.originals || !options_.within.empty() || is_in_memory() ||
+               folder_.as_object().contains("taken_over")) {
       return;
     } else if (reads_it_) {
       out << trf("The node reads {} in place. “kadenza folder status” shows its scan and backup.",
@@ -231,9 +251,8 @@ class FolderRestore {
       const auto command =
           is_taken ? restore_command(options_.folder) + " --yes" : add_command_for(options_, report);
       out << (plan && core::json_flag(*plan, "offline")
-                  ? trf("The node {} is offline, and keeps its folder. Only if that machine is gone for "
-                        "good, take the folder over with: {}",
-                        text_of(folder_, "node"), command)
+                  ? trf("The node {} is offline, and keeps its folder. This is only a copy of it.",
+                        text_of(folder_, "node"))
                   : trf("To read it in place on this node, run: {}", command))
           << '\n';
     } else if (!options_.at && !is_configured()) {
@@ -373,6 +392,11 @@ class FolderRestore {
     if (options_.at)
       return core::fail(core::Errc::kNotFound,
                         tr("The backup has no files of that date. Give one after the folder's first scan."));
+    if (const auto* taken = folder_.as_object().if_contains("taken_over")) {
+      return core::fail(core::Errc::kNotFound,
+                        translated(core::message_in(*taken)) + ' ' +
+                            tr("The backup lists no files. See “kadenza trash list”."));
+    }
     if (!core::json_flag(folder_, "local")) return {};
     return core::fail(core::Errc::kNotFound, trf("This node's folder {} has no known files. To restore a "
                                                  "lost folder, give its id from “kadenza folder list”.",
@@ -397,6 +421,21 @@ class FolderRestore {
                             printable(root_), text_of(other, "node"), restore_command(text_of(other, "id"))));
     }
     return {};
+  }
+
+  /// Whether a lost machine's folder is still at its path: most files are there, and no restore has written
+  /// them.
+  bool has_disk_survived(const BackupEntries& backup) const {
+    const auto& earlier = restore_in(restorable_, options_.folder);
+    if (!is_lost_ || options_.replaced || (!earlier.is_null() && text_of(earlier, "phase") != "inherited"))
+      return false;
+    std::int64_t lead = 0;
+    for (const auto& entry : backup.files) {
+      std::error_code ignored;
+      if (!core::json_flag(entry, "deleted"))
+        lead += std::filesystem::exists(to_ + '/' + restored_file(entry).path, ignored) ? 1 : -1;
+    }
+    return lead > 0;
   }
 
   Absent absent_of(const BackupEntries& backup) const {
@@ -523,6 +562,13 @@ ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::va
     print_omissions(*report, console);
     restore.print_next_step(*report);
   }
+  const auto warn = [&](const char* field) {
+    const auto* warning = folder->as_object().if_contains(field);
+    if (warning != nullptr) console.err << printable(translated(core::message_in(*warning))) << '\n';
+    return warning != nullptr;
+  };
+  if (restore.reads_it()) warn("no_notifications");
+  if (warn("taken_over")) return ExitCode::kFailed;  // that node may have given files up
   if (!core::json_flag(*report, "complete")) {
     console.err << tr("Too few nodes are online to be sure that these are all files. Run this again later.")
                 << '\n';

@@ -180,6 +180,8 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
                {size_at(folder, "/coverage/" + name + "/bytes")}});
   }
   table.print(console, 2);
+  if (const auto replaced = core::json_number(folder, "replaced"); replaced > 0)
+    console.out << "  " << trf("Deleted files that another encoding has replaced: {}.", replaced) << '\n';
   print_backup_estimate(console, folder);
   if (const auto& test = core::json_member(folder, "restore_test");
       test.is_object() && core::json_flag(core::json_at(folder, "/backup/possible"))) {

@@ -9,8 +9,10 @@
 #include <cstdint>
 #include <ctime>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <thread>
 #include <utility>
@@ -52,6 +54,24 @@ RestoreItem other_rip_item(RestoreItem item, const boost::json::value& rip) {
   return item;
 }
 
+std::string inode_key(const boost::json::value& entry) {
+  return fmt::format("{} {} {}", core::json_number(entry, "inode"), text_of(entry, "hash"),
+                     core::json_number(entry, "modified_ns"));
+}
+
+/// Takes the entries that depend on others out of `backup.files`.
+void defer_dependent_files(BackupEntries& backup, const RestoreOptions& options) {
+  std::set<std::string> paths, inodes;
+  for (const auto& entry : backup.files) paths.insert(text_of(entry, "path_base32"));
+  for (auto& entry : std::exchange(backup.files, {})) {
+    const bool is_replaced = !options.replaced && paths.contains(text_of(entry, "replaced_by_base32"));
+    const bool is_link =
+        !is_replaced && core::json_number(entry, "inode") != 0 && !inodes.insert(inode_key(entry)).second;
+    if (is_replaced || is_link) backup.bytes -= core::json_number(entry, "size");
+    (is_replaced ? backup.replaced : is_link ? backup.links : backup.files).push_back(std::move(entry));
+  }
+}
+
 class FileRestore {
  public:
   FileRestore(const RestoreOptions& options, const RestoreTarget& target, Console& console)
@@ -65,6 +85,8 @@ class FileRestore {
     summary["left_out"] = options_.originals || !options_.within.empty() ? 0 : backup.left_out;
     summary["originals_left"] = options_.originals ? 0 : backup.originals;
     summary["skipped"] = backup.skipped;
+    summary["replaced"] = replaced_;
+    summary["newer"] = newer_.load();
     summary["unlisted"] = unlisted_.load();
     summary["conflicts"] = conflicts_.load();
     summary["complete"] = backup.complete;
@@ -128,6 +150,13 @@ class FileRestore {
                                    const std::function<void(const boost::json::value&)>& work) {
     progress_.emplace(console_, backup.bytes, 0);
     in_parallel(backup.files.size(), [&](std::size_t index) { work(backup.files[index]); });
+    in_parallel(backup.links.size(), [&](std::size_t index) { work(backup.links[index]); });
+    std::vector<const boost::json::value*> needed;
+    for (const auto& entry : backup.replaced) {
+      if (failed_.contains(text_of(entry, "replaced_by_base32"))) needed.push_back(&entry);
+    }
+    replaced_ = backup.replaced.size() - needed.size();
+    in_parallel(needed.size(), [&](std::size_t index) { work(*needed[index]); });
     if (fatal_) return std::unexpected(*fatal_);
     for (const auto& [item, rip] : renamed_rips_) {
       restore_other_rip(item, rip);
@@ -157,13 +186,28 @@ class FileRestore {
   }
 
   void restore(const boost::json::value& entry, const EntryDone& on_done) {
-    const RestoreItem item{restored_file(entry), text_of(entry, "song")};
+    RestoreItem item{restored_file(entry), text_of(entry, "song")};
+    const bool may_be_link = core::json_number(entry, "inode") != 0;
+    if (may_be_link) {
+      const std::scoped_lock lock(mutex_);
+      item.link_to = by_inode_[inode_key(entry)];
+    }
     if (item.file.path.ends_with('/')) {
       if (options_.dry_run || core::json_flag(entry, "deleted")) return;
       if (const auto made = target_.make_directory(item.file.path); !made) note_problem(item, made.error());
       return;
     }
     auto done = restore_file(item, entry.as_object().if_contains("unavailable"));
+    if (!done && done.error().code == core::Errc::kConflict && options_.keeps_newer &&
+        target_.has_newer(item.file)) {
+      ++newer_;
+      return;
+    }
+    if (!done || may_be_link) {
+      const std::scoped_lock lock(mutex_);
+      if (done) by_inode_[inode_key(entry)] = item.file.path;
+      if (!done) failed_.insert(text_of(entry, "path_base32"));
+    }
     const auto* rip = entry.as_object().if_contains("other_rip");
     if (!done && done.error().code == core::Errc::kNotFound && rip != nullptr) {
       if (options_.other_rips) {
@@ -212,7 +256,8 @@ class FileRestore {
     if (state == RestoreTarget::State::kAbsent) {
       if (unavailable != nullptr) return core::fail(core::Errc::kNotFound, core::message_in(*unavailable));
       const auto source = [&](core::ByteRange range) { return read(item, range); };
-      if (!options_.dry_run) KADENZA_TRY_VOID(target_.write(item.file, source));
+      if (!options_.dry_run && (item.link_to.empty() || !target_.link(item.link_to, item.file.path)))
+        KADENZA_TRY_VOID(target_.write(item.file, source));
     }
     const std::scoped_lock lock(mutex_);
     if (state == RestoreTarget::State::kSame) {
@@ -269,11 +314,13 @@ class FileRestore {
   const RestoreTarget& target_;
   Console& console_;
   std::atomic<bool> stopped_ = false;
-  std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0, conflicts_ = 0;
+  std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0, conflicts_ = 0, newer_ = 0;
   std::mutex mutex_;  // guards all below
   std::optional<Progress> progress_;
   std::optional<core::Error> fatal_;
-  std::uint64_t restored_ = 0, bytes_ = 0, present_ = 0, other_rips_ = 0;
+  std::uint64_t restored_ = 0, bytes_ = 0, present_ = 0, other_rips_ = 0, replaced_ = 0;
+  std::map<std::string, std::string> by_inode_;  ///< the paths of files that are in place, by inode_key()
+  std::set<std::string> failed_;                 ///< paths in base32
   boost::json::array problems_;
   bool may_pass_ = false;         ///< another run may not have one of them
   std::size_t failed_reads_ = 0;  ///< of different files, since the last read that worked
@@ -374,6 +421,7 @@ core::Result<BackupEntries> list_backup(const RestoreOptions& options, bool susp
     params["cursor"] = text_of(page, "next");
     more = !lacks("next");
   }
+  if (!suspect) defer_dependent_files(backup, options);
   return backup;
 }
 

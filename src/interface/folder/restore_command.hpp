@@ -30,11 +30,14 @@ struct RestoreOptions {
                            ///< changes in a directory
   std::string within;      ///< restore: only this relative path
   bool confirmed = false, cancel = false;
+  bool replaced = false;     ///< also the files that another encoding has replaced
+  bool keeps_newer = false;  ///< a different file is no conflict unless it is older than the backup's
 };
 
 struct RestoreItem {
   RestoredFile file;
-  std::string song;  ///< the id under which `folder.read` finds the bytes
+  std::string song;          ///< the id under which `folder.read` finds the bytes
+  std::string link_to = {};  ///< a restored file of which this one was a hard link
 };
 
 /// Parses an entry of `folder.backup` or `trash.list`.
@@ -52,6 +55,9 @@ std::string path_base32(std::string_view path);
 /// One version of a folder's list, however long its restore takes.
 struct BackupEntries {
   boost::json::array files;  ///< of `folder.backup`
+  boost::json::array links;  ///< further names of those
+  boost::json::array
+      replaced;  ///< deleted files, needed only if their successors among those cannot be restored
   std::uint64_t bytes = 0, skipped = 0, left_out = 0, originals = 0;
   bool complete = true, all_online = true;
 };

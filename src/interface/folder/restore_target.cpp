@@ -275,4 +275,21 @@ core::Result<void> RestoreTarget::write(const RestoredFile& file, const Source& 
   return written;
 }
 
+bool RestoreTarget::link(const std::string& existing, const std::string& path) const {
+  const auto from = parent_of(existing, false), to = parent_of(path, true);
+  const std::string old_name(rules::ingest::name_of(existing)), name(rules::ingest::name_of(path));
+  struct stat status {};
+  if (!from || !to || ::fstatat(from->get(), old_name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0 ||
+      !S_ISREG(status.st_mode) || ::linkat(from->get(), old_name.c_str(), to->get(), name.c_str(), 0) != 0)
+    return false;
+  ::fsync(to->get());
+  return true;
+}
+
+bool RestoreTarget::has_newer(const RestoredFile& file) const {
+  struct stat status {};
+  return stays_inside(file.path) && ::fstatat(root_.get(), file.path.c_str(), &status, 0) == 0 &&
+         S_ISREG(status.st_mode) && status.st_mtim.tv_sec >= file.modified_ns / 1'000'000'000;
+}
+
 }  // namespace kadenza::interface

@@ -47,6 +47,10 @@ class RestoreTarget {
   /// Like write(), but replaces a damaged file and keeps its owner and mode. That file is renamed to
   /// NAME.damaged once the good one is complete. Returns its new path.
   core::Result<std::string> repair(const RestoredFile& file, const Source& source) const;
+  /// Gives a file of the target another name. False if that is not possible, as on FAT.
+  bool link(const std::string& existing, const std::string& path) const;
+  /// Whether a file at that path has at least this one's modification time.
+  bool has_newer(const RestoredFile& file) const;
   /// `path` ends with a slash.
   core::Result<void> make_directory(const std::string& path) const;
 

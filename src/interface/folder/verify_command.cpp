@@ -21,6 +21,8 @@ void print_restore_test(Console& console, const boost::json::value& folder) {
   if (result == "failed") label = tr("Restore test failed");
   if (result == "incomplete") label = tr("Backup incomplete");
   console.out << styled(console, Style::kBold, text_of(folder, "path")) << "  " << label << '\n';
+  for (const auto& warning : list_of(folder, "warnings"))
+    console.out << "  " << printable(translated(core::message_in(warning))) << '\n';
   if (const auto& reason = core::json_member(folder, "reason"); reason.is_object()) {
     console.out << "  " << printable(translated(core::message_in(reason))) << '\n';
     return;

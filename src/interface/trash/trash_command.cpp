@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -23,10 +24,13 @@
 #include "interface/i18n.hpp"
 #include "interface/id_prefix.hpp"
 #include "interface/node_socket.hpp"
+#include "interface/preview_view.hpp"
 #include "interface/secret_input.hpp"
 #include "interface/trash/trash_files.hpp"
 #include "interface/trash/trash_view.hpp"
 #include "middleware/user_folders.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -41,7 +45,7 @@ constexpr std::uint64_t kEmptyBatchBytes = 200U << 20U;
 struct TrashOptions {
   std::vector<std::string> ids;
   std::optional<std::string> folder, to;
-  bool confirmed = false;
+  bool confirmed = false, dry_run = false;
 };
 
 /// Collects the pages of the trash.
@@ -218,6 +222,33 @@ TrashStep expire_entries(middleware::Client& client, const boost::json::array& e
   co_return core::Result<void>();
 }
 
+boost::json::value trash_preview(const boost::json::array& entries) {
+  // A song and the holds of its file are entries of their own. One with a path names the file best.
+  std::map<std::string, const boost::json::value*> files;
+  std::set<std::string> kept, of_songs;
+  for (const auto& entry : entries) {
+    const auto hash = text_of(entry, "hash");
+    if (auto& best = files[hash]; best == nullptr || !text_of(entry, "path").empty()) best = &entry;
+    if (!core::json_flag(entry, "last_copy", true)) kept.insert(hash);
+    if (entry.as_object().contains("song")) of_songs.insert(hash);
+  }
+  core::LossPreview preview;
+  for (const auto& [hash, entry] : files) {
+    const auto path = text_of(*entry, "path");
+    const auto& song = core::json_member(*entry, "song");
+    const std::string name(rules::ingest::name_of(path));
+    const bool is_audio = path.empty() || of_songs.contains(hash) ||
+                          rules::ingest::file_kind(name) != rules::ingest::FileKind::kOther;
+    const auto loss = !is_audio             ? core::Loss::kNoAudio
+                      : kept.contains(hash) ? core::Loss::kNone
+                                            : core::Loss::kLastCopy;
+    const std::string album(path.empty() ? core::json_text(song, "album") : rules::ingest::folder_of(path));
+    preview.add(loss, album.empty() ? "." : album, path.empty() ? trash_entry_name(*entry) : name,
+                core::json_number(*entry, "size"), hash);
+  }
+  return preview.json();
+}
+
 core::Result<void> confirm_and_expire(const TrashRun& run, const boost::json::array& entries,
                                       TrashEmptied& emptied) {
   if (run.trash.paused) return core::fail(core::Errc::kConflict, *run.trash.paused);
@@ -226,12 +257,14 @@ core::Result<void> confirm_and_expire(const TrashRun& run, const boost::json::ar
     // The list belongs to the question, so it must not vanish into a redirected standard output.
     Console prompt{run.console.err, run.console.err};
     print_trash_entries(prompt, entries, id_length);
+    print_preview(trash_preview(entries), prompt.out);
     if (!confirms(prompt, tr("Delete these files from every node? This cannot be undone. [y/N] "))) {
       return core::fail(core::Errc::kConflict,
                         tr("Nothing was deleted. Confirm at a terminal, or add --yes."));
     }
   } else if (!run.json) {
     print_trash_entries(run.console, entries, id_length);
+    print_preview(trash_preview(entries), run.console.out);
   }
   return run_writing_client(run.line.client, run.console, [&](middleware::Client& client) {
     return expire_entries(client, entries, !run.options.ids.empty(), emptied);
@@ -249,10 +282,19 @@ ExitCode run_trash_empty(const TrashRun& run) {
       entries.push_back(entry);
     }
   }
+  if (run.options.dry_run) {
+    const boost::json::value plan{{"dry_run", true}, {"preview", trash_preview(entries)}};
+    if (!run.json) print_preview(plan.at("preview"), run.console.out, true);
+    run.console.out << (run.json ? boost::json::serialize(plan)
+                                 : tr("This was a dry run. Nothing was changed."))
+                    << '\n';
+    return ExitCode::kOk;
+  }
   const auto ended = entries.empty() ? core::Result<void>() : confirm_and_expire(run, entries, emptied);
   if (!ended && emptied.files == 0) return failed(run.console, ended.error(), run.json);
   boost::json::object report{
       {"files", emptied.files}, {"bytes", emptied.bytes}, {"skipped", emptied.skipped}};
+  report["preview"] = trash_preview(entries);
   if (!ended) report["error"] = error_json(ended.error());
   if (run.json) {
     run.console.out << boost::json::serialize(report) << '\n';
@@ -334,6 +376,7 @@ void add_trash_command(CommandLine& line) {
          "folder if another member has forgotten it.\nA file that you name "
          "is deleted without that check."));
   empty->add_option("ID", options->ids, tr("Ids from kadenza trash list (default: all)"));
+  empty->add_flag("--dry-run", options->dry_run, tr("Only say what would happen"));
   empty->add_flag("--yes", options->confirmed, tr("Do not ask"));
   line.add_client_options(*empty);
 }

@@ -66,6 +66,7 @@ struct NodeFacts {
   std::optional<ClusterFacts> cluster;      ///< none: --standalone
   std::vector<Finding> domain;
   FolderFacts folders = {};
+  core::WallTime last_corruption{};  ///< as in ScrubStatus
 };
 
 /// At least one finding for each check that applies, the worst first. Pure.

@@ -87,6 +87,7 @@ core::Task<NodeFacts> Doctor::gather() {
   if (parts_.domain != nullptr) facts.domain = co_await parts_.domain->findings();
   facts.now = parts_.clock.wall_now();
   facts.node = parts_.node;
+  facts.last_corruption = parts_.library.scrub().status().last_corruption;
   facts.capacity = parts_.capacity;
   facts.stored_bytes = parts_.library.songs().used_bytes();
   auto read = [this, &facts] { read_files(facts, true); };

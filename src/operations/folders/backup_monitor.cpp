@@ -24,6 +24,26 @@ using services::folders::Verdict;
 constexpr core::Duration kGaugesPeriodMin = std::chrono::minutes(1), kGaugesPeriodMax = std::chrono::hours(1);
 constexpr int kGaugesShare = 100;
 
+/// Longer than any daily schedule makes a file wait.
+constexpr auto kWaitingTimeMax = std::chrono::days(2);
+
+/// Makes a backup stuck that has not advanced for days, although nothing seems to be in its way now.
+void judge_waiting(ExaminedFolder& folder, core::WallTime since, core::WallTime now) {
+  if (since == core::WallTime() || now - since < kWaitingTimeMax || !folder.coverage ||
+      !folder.verdict.copying)
+    return;
+  folder.overdue_since = since + kWaitingTimeMax;
+  folder.verdict.state = Verdict::State::kStuck;
+  folder.verdict.copying = false;
+  folder.verdict.causes.push_back(
+      {"stalled", core::message("folder_backup_overdue",
+                                "Files without a backup: {}. Nothing has been copied for {} days. This node "
+                                "and another must be on at the same "
+                                "time, and within the sending hours that “kadenza uplink” shows.",
+                                folder.coverage->files_left + folder.coverage->retried,
+                                (now - since) / std::chrono::days(1))});
+}
+
 }  // namespace
 
 BackupMonitor::BackupMonitor(services::folders::FolderService& service, Options options)
@@ -54,6 +74,7 @@ core::Task<ExaminedFolder> BackupMonitor::examine(std::shared_ptr<services::fold
   };
   if (examined.coverage)
     tests_.note(id, *examined.coverage, is_idle(progress) && is_idle(folder->progress()));
+  judge_waiting(examined, tests_.record(id).waiting_since, service_.context().clock.wall_now());
   if (const auto& failure = tests_.record(id).failure; !failure.empty())
     examined.verdict.causes.push_back({"restore_test", failed_restore_test(id, failure)});
   note_gauges(examined, began);
@@ -96,6 +117,15 @@ core::Task<FolderFacts> BackupMonitor::check() {
   const auto selected = service_.select("");
   FolderFacts facts;
   facts.findings = inherited_findings(service_);
+  const auto restores = service_.restores().all();
+  for (const auto& restore : restores) {
+    if (restore.second.phase != services::folders::Restore::Phase::kInherited) continue;
+    services::folders::FolderSettings inherited;
+    inherited.id = restore.first;
+    const auto events = co_await read_events(service_.context(), std::move(inherited));
+    if (events.lost_notifications)
+      facts.findings.push_back({"folder", Finding::Severity::kWarning, *events.lost_notifications});
+  }
   for (const auto& folder : *selected) {
     const auto examined = co_await examine(folder);
     const std::string& id = examined.progress.settings.id;

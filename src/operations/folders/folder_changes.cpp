@@ -25,21 +25,9 @@ namespace {
 
 using CoveredFile = services::folders::FolderCoverage::File;
 
-/// Bytes that cannot be shown or pasted are written as escapes, which bash and zsh understand.
-std::string path_argument(const std::string& path) {
-  const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7F; };
-  if (services::folders::display_path(path) == path && std::ranges::none_of(path, is_control))
-    return core::shell_word(path);
-  std::string word = "$'";
-  for (const unsigned char c : path) {
-    const bool is_plain = !is_control(c) && c < 0x80 && c != '\'' && c != '\\';
-    word += is_plain ? std::string(1, static_cast<char>(c)) : fmt::format("\\x{:02x}", c);
-  }
-  return word + "'";
-}
-
 boost::json::object album_files_json(const std::string& directory,
-                                     const std::vector<const CoveredFile*>& files) {
+                                     const std::vector<const CoveredFile*>& files,
+                                     const services::folders::ChangeVersions& versions) {
   boost::json::object album{{"directory", services::folders::display_path(directory)}};
   auto& named = album["files"].emplace_array();
   for (const CoveredFile* file : files) {
@@ -47,6 +35,7 @@ boost::json::object album_files_json(const std::string& directory,
     boost::json::object shown{{"name", services::folders::display_path(name)},
                               {"path_base32", path_in_base32(file->path)}};
     if (!file->state.reason.empty()) shown["reason"] = core::with_message({}, file->state.reason);
+    if (file->changed && versions.contains(file->path)) shown["version"] = versions.at(file->path);
     named.emplace_back(std::move(shown));
   }
   return album;
@@ -56,11 +45,13 @@ boost::json::object album_files_json(const std::string& directory,
 
 boost::json::object folder_changes_json(const std::string& root,
                                         const services::folders::FolderCoverage& coverage,
-                                        const HostCommand& host) {
+                                        const HostCommand& host,
+                                        const services::folders::ChangeVersions& versions) {
   const auto by_album = [&](bool CoveredFile::*flag, const char* command) {
     std::map<std::string, std::vector<const CoveredFile*>> albums;
     std::uint64_t count = 0;
     for (const CoveredFile& file : coverage.files) {
+      if (file.replaced) continue;
       // Nobody can listen to the new audio of these.
       if (flag == &CoveredFile::changed && (file.suspect || file.deleted)) continue;
       if (file.*flag && count++ < views::kChangedFilesMax)
@@ -69,9 +60,9 @@ boost::json::object folder_changes_json(const std::string& root,
     boost::json::object json{{"count", count}};
     auto& all = json["albums"].emplace_array();
     for (const auto& [directory, files] : albums) {
-      auto album = album_files_json(directory, files);
+      auto album = album_files_json(directory, files, versions);
       const auto command_for = [&](const std::string& path) {
-        return host.with(command + path_argument(fmt::format("{}/{}", root, path)));
+        return host.with(command + services::folders::path_argument(fmt::format("{}/{}", root, path)));
       };
       // A command for the root would also take in the other albums.
       std::vector<std::string> commands;

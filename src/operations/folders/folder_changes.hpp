@@ -6,6 +6,7 @@
 #include <boost/json/object.hpp>
 
 #include "operations/host_command.hpp"
+#include "services/folders/changes/accept_plan.hpp"
 #include "services/folders/folder_status.hpp"
 
 namespace kadenza::operations {
@@ -14,6 +15,7 @@ namespace kadenza::operations {
 /// `root`. Pure.
 boost::json::object folder_changes_json(const std::string& root,
                                         const services::folders::FolderCoverage& coverage,
-                                        const HostCommand& host);
+                                        const HostCommand& host,
+                                        const services::folders::ChangeVersions& versions = {});
 
 }  // namespace kadenza::operations

@@ -48,6 +48,7 @@ class FolderFindings {
       set(kFolderOffline, "");
     } else if (cause.kind == "waiting") {
       set(kBackupStuck, "", "/scan");
+      if (folder_.coverage && folder_.coverage->events.taken_over) finding.delay = core::Duration();
     } else if (cause.kind == "unreadable") {
       set(kFilesUnreadable, "folder status --files " + id_,
           cause.detail.id() == "folder_backup_gaps" ? "" : "/directories");
@@ -69,16 +70,22 @@ class FolderFindings {
     Finding finding = warning(notice);
     if (notice.kind == "changed") {
       finding.topic = topic(ProblemKind::kAudioChanged);
-      finding.amount = folder_.coverage->changed.count;
+      finding.amount = folder_.coverage->altered.count;
       if (folder_.coverage->original_bytes == 0) finding.risk = without_backup();
     } else if (notice.kind == "vanished") {
-      const auto& coverage = *folder_.coverage;
-      const auto lost =
-          coverage.counts[static_cast<std::size_t>(services::folders::Coverage::kMissing)].files;
+      const auto& vanished = folder_.coverage->vanished;
       finding.topic = topic(ProblemKind::kFilesVanished);
-      finding.amount = coverage.deleted.count;
-      if (lost > 0) finding.risk = without_backup();
-      if (lost < coverage.deleted.count) finding.command = "folder restore " + id_;
+      finding.amount = vanished.files;
+      if (vanished.without_backup > 0) finding.risk = without_backup();
+      if (vanished.without_backup < vanished.files)
+        finding.command = "folder restore " + place_argument(folder_.progress.settings, vanished.directory);
+    } else if (notice.kind == "tags_removed") {
+      finding.topic = topic(ProblemKind::kTagsRemoved);
+      finding.amount = folder_.coverage->stripped.count;
+    } else if (notice.kind == "forgotten") {
+      finding.topic = topic(ProblemKind::kFolderForgotten);
+    } else if (notice.kind == "no_notifications") {
+      finding.topic = topic(ProblemKind::kOther, "/notifications");
     } else {
       finding.severity = Finding::Severity::kOk;
     }
@@ -101,7 +108,8 @@ class FolderFindings {
     const bool is_only_paused = causes.size() == 1 && causes.front().kind == "paused";
     if (is_idle || is_only_paused) add(kBackupStuck);
     if (folder_.coverage) return;
-    for (const auto kind : {kFilesDamaged, kAudioChanged, kFilesVanished, kFilesUnreadable, kBackupPaused})
+    for (const auto kind : {kFilesDamaged, kAudioChanged, kFilesVanished, kTagsRemoved, kFolderForgotten,
+                            kFilesUnreadable, kBackupPaused})
       add(kind);
   }
 
@@ -126,6 +134,7 @@ class FolderFindings {
           core::message("risk_backup_unreachable",
                         "No new file is waiting, but the backup cannot be checked or restored meanwhile.");
     }
+    if (folder_.overdue_since) finding.since = folder_.overdue_since;
     // A few new albums start no check, so this may be noticed a day late.
     if (cause.kind == "no_space" && has_new_files && core::is_plausible(last_change))
       finding.since = last_change;

@@ -14,6 +14,7 @@ struct ExaminedFolder {
   services::folders::FolderProgress progress;
   core::Result<services::folders::FolderCoverage> coverage;
   services::folders::Verdict verdict;
+  std::optional<core::WallTime> overdue_since = {};  ///< from then on, uncopied files have waited too long
 };
 
 /// What came before it.

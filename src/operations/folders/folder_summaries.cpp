@@ -51,8 +51,8 @@ boost::json::object folder_summary(const ExaminedFolder& folder, const BackupRec
     summary["seconds_left"] =
         (coverage.bytes_left + coverage.bytes_per_second - 1) / coverage.bytes_per_second;
   summary["damaged"] = coverage.suspect.count;
-  summary["changed"] = coverage.changed.count;
-  summary["deleted"] = coverage.deleted.count;
+  summary["changed"] = coverage.altered.count + coverage.stripped.count;
+  summary["deleted"] = coverage.deleted.count - coverage.replaced;
   return summary;
 }
 

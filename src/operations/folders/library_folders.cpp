@@ -25,6 +25,8 @@
 #include "operations/folders/path_json.hpp"
 #include "operations/folders/restore_commands.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/owners.hpp"
+#include "services/folders/previews.hpp"
 #include "services/folders/restore/restores.hpp"
 #include "views/trash.hpp"
 
@@ -70,6 +72,7 @@ boost::json::object covered_file_json(const folders::FolderCoverage::File& file)
   if (file.suspect) json["suspect"] = true;
   if (file.changed) json["changed"] = true;
   if (file.corrupt) json["corrupt"] = true;
+  if (file.replaced) json["replaced"] = true;
   if (!file.state.reason.empty()) json["reason"] = core::with_message({}, file.state.reason);
   return json;
 }
@@ -113,6 +116,8 @@ void add_coverage(boost::json::object& folder, const folders::FolderCoverage& co
   folder["changed"] = named_files_json(coverage.changed);
   folder["changed"].as_object()["bytes"] = coverage.original_bytes;
   folder["corrupt"] = named_files_json(coverage.corrupt);
+  folder["replaced"] = coverage.replaced;
+  folder["ignored"] = named_files_json(coverage.ignored);
 }
 
 boost::json::object restore_test_json(const std::string& id,
@@ -139,6 +144,8 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
                            {"hash", entry.stored.audio.text()}};
   if (entry.has_spare_copy) file["spare_copy"] = true;
   if (entry.unlisted) file["unlisted"] = true;
+  if (entry.inode != 0) file["inode"] = entry.inode;
+  if (!entry.replaced_by.empty()) file["replaced_by_base32"] = path_in_base32(entry.replaced_by);
   if (entry.outdated) file["outdated"] = core::with_message({}, *entry.outdated);
   if (entry.unavailable) file["unavailable"] = core::with_message({}, *entry.unavailable);
   if (const auto& earlier = entry.earlier_tags) {
@@ -173,7 +180,7 @@ LibraryFolders::LibraryFolders(std::unique_ptr<folders::FolderService> service,
       trees_(tree_parts(service_->context())) {}
 
 void LibraryFolders::add_commands(distributed::control::ControlServer& control) {
-  const std::array<std::pair<const char*, Method>, 14> methods{{{"add", &LibraryFolders::add},
+  const std::array<std::pair<const char*, Method>, 15> methods{{{"add", &LibraryFolders::add},
                                                                 {"list", &LibraryFolders::list},
                                                                 {"progress", &LibraryFolders::progress},
                                                                 {"status", &LibraryFolders::status},
@@ -183,6 +190,7 @@ void LibraryFolders::add_commands(distributed::control::ControlServer& control) 
                                                                 {"prune", &LibraryFolders::prune},
                                                                 {"accept", &LibraryFolders::accept},
                                                                 {"erase", &LibraryFolders::erase},
+                                                                {"preview", &LibraryFolders::preview},
                                                                 {"find", &LibraryFolders::find},
                                                                 {"backup", &LibraryFolders::backup},
                                                                 {"verify", &LibraryFolders::verify},
@@ -321,7 +329,8 @@ core::Task<core::Result<std::string>> LibraryFolders::changes(std::string id, co
   auto list = [&]() -> core::Task<core::Result<std::string>> {
     KADENZA_CO_TRY(const auto folder, own_folder(id));
     KADENZA_CO_TRY(const auto coverage, co_await folder->coverage(true));
-    auto json = folder_changes_json(folder->state().settings.path, coverage, host_);
+    auto json = folder_changes_json(folder->state().settings.path, coverage, host_,
+                                    folders::change_versions(folder->state().list->known()));
     json["can_accept"] = is_owner(by, *folder);
     co_return boost::json::serialize(json);
   };
@@ -330,6 +339,7 @@ core::Task<core::Result<std::string>> LibraryFolders::changes(std::string id, co
 
 core::Task<core::Result<std::uint64_t>> LibraryFolders::accept_changed(std::string id,
                                                                        std::vector<std::string> paths,
+                                                                       std::vector<std::string> versions,
                                                                        core::Principal by) {
   auto accept = [&]() -> core::Task<core::Result<std::uint64_t>> {
     KADENZA_CO_TRY(const auto folder, own_folder(id));
@@ -340,8 +350,12 @@ core::Task<core::Result<std::uint64_t>> LibraryFolders::accept_changed(std::stri
                                          "“kadenza folder accept PATH” does the same.",
                                          login_of(folder->state().settings.owner)));
     }
-    folders::PathSet named(paths.begin(), paths.end());
-    co_return co_await service_->accept_changed(id, std::move(named));
+    folders::AcceptRequest request;
+    request.scope.insert(paths.begin(), paths.end());
+    request.damaged = folders::AcceptRequest::Damaged::kNo;
+    request.versions.emplace(versions.begin(), versions.end());
+    KADENZA_CO_TRY(const auto plan, co_await service_->accept(id, std::move(request)));
+    co_return plan.paths.size();
   };
   co_return co_await core::await_on(service_->context().strand, std::move(accept));
 }
@@ -403,6 +417,7 @@ LibraryFolders::Answer LibraryFolders::add(boost::json::object params) {
   if (params.contains("guess")) request.guess = core::json_flag(params, "guess");
   if (core::json_member(params, "exclude").is_array()) request.exclude = core::json_texts(params, "exclude");
   request.release_copies = core::json_flag(params, "release_copies");
+  request.can_ask = core::json_flag(params, "can_ask");
   request.visible = core::json_flag(params, "visible");
   const bool is_new = request.id.empty() && !service_->select(request.path);
   KADENZA_CO_TRY(const auto folder, co_await service_->add(std::move(request)));
@@ -512,13 +527,19 @@ LibraryFolders::Answer LibraryFolders::remove(boost::json::object params) {
   monitor_.forget(removed.id);
   auto answer = listed_json(removed);
   answer["node_left"] = service_->restores().membership_of(removed) == folders::Reader::kRemoved;
+  if (forget) {
+    const auto left = co_await service_->find(removed.id, true);
+    if (left) answer["returned_to"] = left->listed.node;
+  }
   co_return answer;
 }
 
 LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
   const bool all = core::json_flag(params, "all"), dry_run = core::json_flag(params, "dry_run");
+  KADENZA_CO_TRY(const auto within, path_param(params, "path_base32"));
   auto pruning = core::json_flag(params, "songs") ? service_->remove_songs(folder_param(params), dry_run)
-                                                  : service_->prune(folder_param(params), all, dry_run);
+                                                  : service_->prune(folder_param(params), all, dry_run,
+                                                                    within, core::json_text(params, "shown"));
   KADENZA_CO_TRY(const auto pruned, co_await std::move(pruning));
   boost::json::array songs;
   for (const core::Song& song : pruned.songs) {
@@ -538,16 +559,46 @@ LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
                                             {"playlist_entries", used.playlist_entries}});
   }
   answer["in_use"] = std::move(in_use);
+  answer["preview"] = pruned.preview.json();
   answer["songs"] = std::move(songs);
   answer["warnings"] = messages_json(pruned.warnings);
   co_return answer;
 }
 
 LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
+  using enum folders::AcceptRequest::Damaged;
   KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
-  KADENZA_CO_TRY(const auto accepted, co_await service_->accept(folder_param(params), path));
-  boost::json::object answer;
-  answer["accepted"] = accepted;
+  folders::AcceptRequest request;
+  request.scope.insert(path);
+  request.changed = core::json_flag(params, "changed", true);
+  if (params.contains("damaged")) request.damaged = core::json_flag(params, "damaged") ? kYes : kNo;
+  request.dry_run = core::json_flag(params, "dry_run");
+  request.shown = core::json_text(params, "shown");
+  KADENZA_CO_TRY(const auto plan, co_await service_->accept(folder_param(params), request));
+  boost::json::object answer{
+      {"accepted", plan.paths.size()}, {"damaged_left", plan.damaged_left}, {"dry_run", request.dry_run}};
+  answer["preview"] = plan.preview.json();
+  answer["warnings"] = messages_json(plan.warnings);
+  co_return answer;
+}
+
+/// A method of its own, so that an older node fails instead of taking the request for the command itself.
+LibraryFolders::Answer LibraryFolders::preview(boost::json::object params) {
+  const auto command = core::json_text(params, "command");
+  params["dry_run"] = true;
+  if (command == "prune") co_return co_await prune(std::move(params));
+  if (command == "accept") co_return co_await accept(std::move(params));
+  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
+  if (command != "forget") KADENZA_CO_TRY_VOID(service_->select(found.listed.id));
+  auto planning = command == "forget"          ? service_->preview_forgetting(found.listed.id)
+                  : command == "drop_old_tags" ? found.local->old_tags().preview()
+                                               : folders::preview_spare_copies(found.local->state());
+  KADENZA_CO_TRY(const auto planned, co_await std::move(planning));
+  auto answer = listed_json(found.listed);
+  answer["dry_run"] = true;
+  answer["preview"] = planned.json();
+  answer["other_member"] =
+      !folders::Owners(service_->context()).allows(services::library::FolderAction::kForget, found.listed);
   co_return answer;
 }
 
@@ -565,9 +616,11 @@ LibraryFolders::Answer LibraryFolders::drop_old_tags(boost::json::object params)
 LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
   const bool dry_run = core::json_flag(params, "dry_run");
   KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
-  KADENZA_CO_TRY(const auto erased, co_await service_->erase(folder_param(params), path, dry_run));
+  KADENZA_CO_TRY(const auto erased, co_await service_->erase(folder_param(params), path, dry_run,
+                                                             core::json_text(params, "shown")));
   boost::json::object answer{
       {"erased", erased.files}, {"bytes", erased.bytes}, {"complete", erased.complete}, {"dry_run", dry_run}};
+  answer["preview"] = erased.preview.json();
   answer["still_held"] = messages_json(erased.still_held);
   answer["warnings"] = messages_json(erased.warnings);
   co_return answer;
@@ -582,6 +635,13 @@ LibraryFolders::Answer LibraryFolders::find(boost::json::object params) {
   answer["bytes"] = bytes;
   answer["local"] = found.local != nullptr;
   answer["complete"] = found.list->is_complete();
+  folders::FolderSettings settings;
+  settings.id = found.listed.id;
+  if (found.local) settings = found.local->state().settings;
+  const auto events = co_await folders::read_events(service_->context(), std::move(settings));
+  if (found.local && events.taken_over) answer["taken_over"] = core::with_message({}, *events.taken_over);
+  if (events.lost_notifications)
+    answer["no_notifications"] = core::with_message({}, *events.lost_notifications);
   co_return answer;
 }
 
@@ -644,6 +704,12 @@ LibraryFolders::Answer LibraryFolders::verify(boost::json::object params) {
     auto json = restore_test_json(settings.id, tested);
     json["id"] = settings.id;
     json["path"] = settings.path;
+    const auto examined = co_await monitor_.examine(folder);
+    auto& warnings = json["warnings"].emplace_array();
+    for (const auto& notice : examined.verdict.notices) {
+      if (notice.kind == "same_disk" || notice.kind == "ignored")
+        warnings.emplace_back(core::with_message({}, notice.detail));
+    }
     all.emplace_back(std::move(json));
   }
   co_return folders_answer(*service_, std::move(all));

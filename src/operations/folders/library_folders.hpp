@@ -41,6 +41,7 @@ class LibraryFolders final : public views::FolderSource {
   core::Task<std::vector<views::FolderGauges>> gauges() override;
   core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) override;
   core::Task<core::Result<std::uint64_t>> accept_changed(std::string id, std::vector<std::string> paths,
+                                                         std::vector<std::string> versions,
                                                          core::Principal by) override;
   /// These two are BackupMonitor's.
   core::Task<FolderFacts> check();
@@ -63,6 +64,7 @@ class LibraryFolders final : public views::FolderSource {
   Answer remove(boost::json::object params);
   Answer prune(boost::json::object params);
   Answer accept(boost::json::object params);
+  Answer preview(boost::json::object params);
   Answer drop_old_tags(boost::json::object params);
   Answer erase(boost::json::object params);
   Answer find(boost::json::object params);

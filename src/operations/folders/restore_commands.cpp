@@ -36,7 +36,8 @@ RestoreAnswer list_restorable(FolderService& service, boost::json::object /*para
     all.push_back({{"id", folder.id},
                    {"path", services::folders::display_path(folder.root)},
                    {"node", folder.node},
-                   {"predecessor", folder.node == service.context().node && !service.has_read(folder.id)}});
+                   {"predecessor",
+                    service.restores().membership_of(folder) == services::folders::Reader::kPredecessor}});
   }
   co_return with_restores(service, std::move(answer));
 }

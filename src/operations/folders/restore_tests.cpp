@@ -39,6 +39,10 @@ BackupRecord backup_record_from(const boost::json::value& entry) {
   record.next_test = time_member(entry, "next_test_ms");
   record.passed = time_member(entry, "passed_ms");
   record.failed = time_member(entry, "failed_ms");
+  record.waiting_since = time_member(entry, "waiting_since_ms");
+  record.copied_bytes = core::json_number(entry, "copied_bytes");
+  if (core::json_member(entry, "unchecked_from_base32").is_string())
+    record.unchecked_from = path_from_base32(core::json_text(entry, "unchecked_from_base32")).value_or("");
   record.failure = core::message_in(core::json_member(entry, "failure"));
   for (const std::string& text : core::json_texts(entry, "failed_paths_base32"))
     record.failed_paths.push_back(path_from_base32(text).value_or(""));
@@ -54,6 +58,9 @@ boost::json::object backup_record_json(const BackupRecord& record) {
   entry["complete_with"] = boost::json::array(record.complete_with.begin(), record.complete_with.end());
   entry["nodes"] = boost::json::array(record.nodes.begin(), record.nodes.end());
   if (!record.failure.empty()) entry["failure"] = core::with_message({}, record.failure);
+  entry["waiting_since_ms"] = record.waiting_since.time_since_epoch().count();
+  entry["copied_bytes"] = record.copied_bytes;
+  if (record.unchecked_from) entry["unchecked_from_base32"] = path_in_base32(*record.unchecked_from);
   auto& paths = entry["failed_paths_base32"].emplace_array();
   for (const std::string& path : record.failed_paths) paths.emplace_back(path_in_base32(path));
   return entry;
@@ -63,6 +70,28 @@ void clear_failure(BackupRecord& record) {
   record.failed = {};
   record.failure = {};
   record.failed_paths.clear();
+  record.unchecked_from.reset();
+}
+
+/// Uses the date rather than the running time, since the node may be off whenever it could copy.
+void note_waiting(BackupRecord& record, const services::folders::FolderCoverage& coverage,
+                  core::WallTime now) {
+  // Copies on an offline node are not counted, so its return would look like progress.
+  const auto counted = std::ranges::count(coverage.nodes, true, &core::NodeHealth::counted);
+  if (coverage.nodes.empty()) record.waiting_since = {};
+  if (counted == 0 || !core::is_plausible(now)) return;
+  const auto copied = coverage.counts[static_cast<std::size_t>(services::folders::Coverage::kExact)].bytes;
+  if (coverage.files_left + coverage.retried == 0) {
+    record.waiting_since = {};
+  } else if (copied > record.copied_bytes || record.waiting_since > now) {
+    record.waiting_since = now;
+  } else if (record.waiting_since == core::WallTime()) {
+    // A few new albums start no count, so they may have waited since they were listed.
+    const bool has_new_files =
+        !record.complete_with.empty() && coverage.last_change > record.complete_through;
+    record.waiting_since = has_new_files ? std::min(now, coverage.last_change) : now;
+  }
+  if (counted == std::ssize(coverage.nodes) || copied > record.copied_bytes) record.copied_bytes = copied;
 }
 
 }  // namespace
@@ -141,6 +170,7 @@ void RestoreTests::note(const std::string& id, const services::folders::FolderCo
     record.complete_with.clear();
     clear_failure(record);  // it was about another backup
   }
+  note_waiting(record, coverage, service_.context().clock.wall_now());
   if (coverage.backup_possible && is_idle && coverage.files_left == 0 && coverage.list_backed_up) {
     record.complete_through = std::min(coverage.last_change, service_.context().clock.wall_now());
     record.complete_with = std::move(members);
@@ -182,6 +212,7 @@ core::Task<core::Result<services::folders::RestoreTestResult>> RestoreTests::tes
   services::folders::RestoreTestRequest request{
       record_of(id).complete_through, record_of(id).failed_paths, in_background,
       static_cast<std::uint64_t>(clock.now().time_since_epoch().count())};
+  request.unchecked_from = record_of(id).unchecked_from;
   if (record_of(id).complete_with.empty()) request.complete_through.reset();
   auto result = co_await services::folders::test_restore(folder->state(), *remote_, std::move(request));
   if (!service_.select(id)) co_return result;  // it was removed meanwhile
@@ -191,6 +222,7 @@ core::Task<core::Result<services::folders::RestoreTestResult>> RestoreTests::tes
   if (result && result->failure) {
     record.failed = now;
     record.failure = *result->failure;
+    record.unchecked_from = result->unchecked_from;
     if (!result->failed_paths.empty()) record.failed_paths = result->failed_paths;
   } else if (result) {
     clear_failure(record);

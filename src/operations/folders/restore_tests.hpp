@@ -27,6 +27,9 @@ struct BackupRecord {
   core::WallTime passed{}, failed{};  ///< zero: never, and not the last time
   core::Message failure;
   std::vector<std::string> failed_paths;
+  std::optional<std::string> unchecked_from;  ///< as in RestoreTestResult
+  core::WallTime waiting_since{};  ///< files have lacked a copy, without progress; zero if none does
+  std::uint64_t copied_bytes = 0;  ///< at the last count
 
   /// RestoreTest of docs/openapi.yaml.
   boost::json::object test_json() const;

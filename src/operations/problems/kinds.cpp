@@ -24,6 +24,9 @@ constexpr auto kKindRows = std::to_array<KindRow>({
     {"node_removed", {}},
     {"audio_changed", std::chrono::hours(4)},
     {"files_vanished", std::chrono::hours(4)},
+    {"tags_removed", std::chrono::hours(4)},
+    {"folder_forgotten", {}},
+    {"copies_corrupt", {}},
     {"backup_stuck", std::chrono::days(1)},
     {"backup_paused", std::chrono::weeks(1)},
     {"restore_stuck", std::chrono::days(1)},
@@ -90,8 +93,20 @@ KindTexts kind_texts(ProblemKind kind, const std::string& subject) {
       return {core::message("problem_audio_changed", "Audio has changed in {}", subject),
               earlier_versions_kept()};
     case ProblemKind::kFilesVanished:
-      return {core::message("problem_files_vanished", "Many files have vanished from {}", subject),
+      return {core::message("problem_files_vanished", "Files have vanished from {}", subject),
               earlier_versions_kept()};
+    case ProblemKind::kTagsRemoved:
+      return {core::message("problem_tags_removed", "Files in {} have lost their tags", subject),
+              earlier_versions_kept()};
+    case ProblemKind::kFolderForgotten:
+      return {
+          core::message("problem_folder_forgotten", "Another node has given up the backup of {}", subject),
+          core::message("risk_folder_forgotten",
+                        "If that happens while this node is off for 30 days, the backup is deleted.")};
+    case ProblemKind::kCopiesCorrupt:
+      return {core::message("problem_copies_corrupt", "Corrupt copies were found in {}", subject),
+              core::message("risk_copies_corrupt",
+                            "The disk may be failing, and other people's backups with it.")};
     case ProblemKind::kBackupStuck:
       return {core::message("problem_backup_stuck", "The backup of {} is stuck", subject),
               new_music_at_risk()};

@@ -115,6 +115,10 @@ std::string folder_fields(const KnownFile& file) {
   }
   put_number(out, static_cast<std::uint64_t>(file.audio.state));
   put_id(out, file.audio.packets);
+  put_number(out, static_cast<std::uint64_t>(file.first_seen.time_since_epoch().count()));
+  put_id(out, file.replaced_by);
+  for (const auto number : {file.reader, file.inode, static_cast<std::uint64_t>(file.tagging)})
+    put_number(out, number);
   return out;
 }
 
@@ -135,6 +139,11 @@ void read_folder_fields(KnownFileReader in, KnownFile& file) {
   }
   file.audio.state = static_cast<AudioCheck::State>(in.number());
   file.audio.packets = in.digest();
+  file.first_seen = core::WallTime(std::chrono::milliseconds(in.number()));
+  file.replaced_by = {in.digest().bytes};
+  file.reader = in.number();
+  file.inode = in.number();
+  file.tagging = static_cast<KnownFile::Tagging>(in.number());
 }
 
 }  // namespace

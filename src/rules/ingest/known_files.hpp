@@ -55,6 +55,8 @@ struct AudioCheck {
 struct KnownFile {
   /// Why the file on disk is not backed up. Values are stored; never renumber.
   enum class Gap : std::uint8_t { kNone = 0, kTooLarge = 1, kUnreadable = 2 };
+  /// Whether the file itself has a title, artist or album. Values are stored; never renumber.
+  enum class Tagging : std::uint8_t { kUnknown = 0, kTagged = 1, kUntagged = 2 };
 
   FileStamp stamp;
   std::vector<core::FileIdentity> songs;  ///< from UploadOutcome::source; one for each track of a CUE image
@@ -71,9 +73,19 @@ struct KnownFile {
   core::Digest applied = {};  ///< the version that its song has, if it changed while the song was removed
   std::optional<Damage> suspect = {};
   AudioCheck audio = {};
+  core::WallTime
+      first_seen{};  ///< of this content in the folder; retags and moves keep it. Zero before 0.8.0
+  core::SongId replaced_by =
+      {};                    ///< of a deleted file: the song of a present one that took its place, or zero
+  std::uint64_t reader = 0;  ///< the first 64 bits of the last node that had it on its disk, or zero
+  std::uint64_t inode = 0;   ///< known only for files with equal bytes and dates, which may be hard links
+  Tagging tagging = Tagging::kUnknown;
 
   /// An empty file needs no hold: its entry is its backup.
   bool is_empty() const { return stamp.size == 0 && gap == Gap::kNone; }
+  bool is_replaced() const { return deleted && replaced_by != core::SongId{}; }
+  /// `first_seen`, or the nearest that an older entry has.
+  core::WallTime arrival() const { return first_seen != core::WallTime() ? first_seen : since; }
 
   friend bool operator==(const KnownFile&, const KnownFile&) = default;
 };

@@ -63,13 +63,16 @@ std::vector<ListedFolder> folders_in(const listeners::Document& document) {
       rest.remove_prefix(std::min(text->size() + 1, rest.size()));
     }
     std::from_chars(rest.data(), rest.data() + rest.size(), folder.epoch);
+    if (rest.contains('\0')) rest.remove_prefix(rest.find('\0') + 1);
+    folder.node_id = core::NodeId::parse(rest.substr(0, rest.find('\0')));
   }
   return folders;
 }
 
 Task<Result<void>> list_folder(Store& store, ListedFolder folder, core::Deadline deadline) {
   auto value = folder.node + '\0' + folder.owner + '\0' + folder.root;
-  if (folder.epoch > 0) value += '\0' + std::to_string(folder.epoch);
+  if (folder.epoch > 0 || folder.node_id) value += '\0' + std::to_string(folder.epoch);
+  if (folder.node_id) value += '\0' + folder.node_id->text();
   Fields fields{{folder.id, std::move(value)}};
   return write_fields(store, std::string(kFoldersDocument), std::move(fields), deadline);
 }

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -25,6 +26,8 @@ struct ListedFolder {
   std::string owner;  ///< a core::owner_key()
   /// Grows when a node takes the folder over; nodes with a lower one stop reading it.
   std::uint64_t epoch = 0;
+  std::optional<core::NodeId> node_id =
+      {};  ///< none if a standalone node or a release before 0.8.0 has listed it
 
   friend bool operator==(const ListedFolder&, const ListedFolder&) = default;
 };

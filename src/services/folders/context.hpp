@@ -65,6 +65,8 @@ struct Context {
     return std::map<core::NodeId, std::string>();
   };
   std::shared_ptr<DeferredFiles> deferred_files = std::make_shared<DeferredFiles>();
+  std::optional<core::NodeId> self = {};  ///< none on a standalone node
+  bool notifies = false;                  ///< the setting serve.notify has a URL
 
   core::Deadline deadline() const { return clock.now() + std::chrono::minutes(2); }
 };

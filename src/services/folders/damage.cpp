@@ -67,15 +67,7 @@ bool is_read_error(const std::optional<Damage>& damage) {
 }
 
 /// Whether a change outside the audio stream looks like corruption rather than a retag.
-Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, const SeenFile& file,
-                           library::ReferencedFile& opened) {
-  if (!have_same_size_and_time(good.stamp, file.stamp)) co_return false;
-  const auto examined = co_await examine_audio(folder.context, opened);
-  const auto cover = examined ? examined->record.song.cover : std::nullopt;
-  const core::TagPrint& was = good.songs.front().tags;
-  if (cover && !is_cue_image(good) && !was.has(core::kCoverField, "") &&
-      !was.has(core::kCoverField, cover->text()))
-    co_return true;
+Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, const SeenFile& file) {
   if (good.stamp != file.stamp) co_return false;
   auto has_change_times = [&] {
     const auto disk = core::file_system_of(folder.absolute(file.path));
@@ -321,7 +313,7 @@ Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& contex
   const bool stated = found.stream && is_only_stated(*found.stream);
   if (is_known && !stated) co_return Kind();
 
-  const bool same_time = file.stamp.modified_ns == good.stamp.modified_ns;
+  const bool same_time = have_same_size_and_time(file.stamp, good.stamp);
   if (checked.audio.state == AudioCheck::State::kRead) {
     KADENZA_CO_TRY(checked.audio, co_await check_audio(context, *checked.opened, true));
   }
@@ -382,7 +374,7 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
     if (!compared) checked.media_error = compared.error();
     kind = compared.value_or(Kind());
     if (compared && !kind) {
-      const bool is_rotten = co_await has_rotten_tags(folder, *good, file, *checked.opened);
+      const bool is_rotten = co_await has_rotten_tags(folder, *good, file);
       if (is_rotten) kind = Damage::Kind::kSameTime;
     }
   } else if (!plain_files_.contains(hash) && !streams_.contains(checked.audio.packets)) {
@@ -443,18 +435,10 @@ Task<Result<void>> confirm_suspects(FolderState& folder) {
   co_return Result<void>();
 }
 
-PathSet accept_changes(FolderState& folder, const std::string& path) {
-  const PathSet scope{path};
-  PathSet accepted;
-  for (const auto& [listed, file] : folder.list->known().files()) {
-    if (file.deleted || (!file.suspect && !folder.postponed.contains(listed)) || !is_within(listed, scope))
-      continue;
-    if (is_read_error(file.suspect)) continue;
-    if (file.suspect) admit(folder, listed, *file.suspect, false);
-    folder.hurried.insert(listed);
-    accepted.insert(listed);
-  }
-  return accepted;
+void accept_damage(FolderState& folder, const std::string& path) {
+  const KnownFile* file = folder.list->known().find(path);
+  if (file != nullptr && file->suspect) admit(folder, path, *file->suspect, false);
+  folder.hurried.insert(path);
 }
 
 }  // namespace kadenza::services::folders

@@ -16,8 +16,8 @@
 /// strand.
 ///
 /// A song's file is *suspect* if it no longer parses, or if its audio changed and it now fails to decode, is
-/// shorter, or kept its modification time. Taggers can keep size and time, so a change outside the audio is
-/// suspect only if it kept both and either altered the cover or left the change time alone. Any other file is
+/// shorter, or kept its size and modification time. Taggers can keep size and time, so a change outside the
+/// audio is suspect only if it also left the change time alone, which no program can. Any other file is
 /// suspect if its bytes changed under the same size and time, or if it was cut short or scrambled.
 ///
 /// The entry then goes on describing the good version, and KnownFile::suspect the file on disk; the
@@ -72,8 +72,7 @@ class DamageCheck {
 
 /// Asks the nodes for the good versions of the suspect files, and admits and queues the files that have none.
 core::Task<core::Result<void>> confirm_suspects(FolderState& folder);
-/// Admits and queues the suspect and postponed files within `path`, and returns them. The list must be
-/// loaded.
-PathSet accept_changes(FolderState& folder, const std::string& path);
+/// Has the next scan take the suspect file at `path` as an edit. The list must be loaded.
+void accept_damage(FolderState& folder, const std::string& path);
 
 }  // namespace kadenza::services::folders

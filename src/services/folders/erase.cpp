@@ -29,6 +29,8 @@
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/hung_paths.hpp"
+#include "services/folders/owners.hpp"
+#include "services/folders/previews.hpp"
 #include "services/folders/scan_progress.hpp"
 #include "services/folders/skipped_files.hpp"
 
@@ -138,12 +140,14 @@ class Erasure {
   Erasure(FolderState& folder, PruneRequest request) : folder_(folder), request_(std::move(request)) {}
 
   Task<Result<Erased>> run() {
+    KADENZA_CO_TRY_VOID(check_ownership());
     KADENZA_CO_TRY_VOID(co_await find_last_contents());
     KADENZA_CO_TRY_VOID(co_await find_versions());
     name_other_paths();
     KADENZA_CO_TRY_VOID(co_await spare_ambiguous_versions());
     KADENZA_CO_TRY_VOID(co_await spare_last_backups());
     if (request_.dry_run) co_await warn_of_only_copies();
+    if (request_.dry_run) KADENZA_CO_TRY_VOID(co_await preview());
     std::set<core::Digest> announced;
     if (!request_.dry_run) {
       announced = co_await unscanned_contents();
@@ -172,6 +176,34 @@ class Erasure {
 
  private:
   bool is_target(std::string_view key) const { return is_within(path_of_key(key), scope_); }
+
+  Result<void> check_ownership() const {
+    const Owners owners(context_);
+    for (const auto& [key, file] : folder_.list->known().files()) {
+      if (const auto owner = is_target(key) ? owners.other_owner(file) : std::nullopt)
+        return core::fail(core::Errc::kConflict, owners.files_stay(*owner));
+    }
+    return {};
+  }
+
+  Task<Result<void>> preview() {
+    const auto& known = folder_.list->known();
+    GivenUp given_up{.keys = {}, .songs = ids_};
+    const auto exists = co_await probe_path(folder_, request_.within, exists_on_disk);
+    given_up.on_disk = exists.value_or(false);
+    for (const auto& entry : known.files()) {
+      if (is_target(entry.first)) given_up.keys.insert(entry.first);
+    }
+    KADENZA_CO_TRY(result_.preview, co_await preview_of(context_, folder_.list, std::move(given_up)));
+    for (const auto& [path, file] : last_entries_) {  // those that are in the trash already
+      const auto held = held_file(file);
+      if (!held || known.find(path) != nullptr || !files_.contains(held->audio)) continue;
+      const bool is_kept = is_listed_elsewhere(known, path, *held) || !retagged_copies(known, file).empty();
+      const auto loss = is_kept ? core::Loss::kNone : core::Loss::kLastCopy;
+      add_to_preview(result_.preview, is_recording(path, file) ? loss : core::Loss::kNoAudio, path, *held);
+    }
+    co_return Result<void>();
+  }
 
   /// Whether a version at another path belongs to a file or song whose remaining paths are all being erased.
   /// Another encoding of the song is a different file, and keeps its time in the trash.

@@ -16,6 +16,7 @@ struct Erased {
   std::vector<core::Message> still_held;  ///< what else keeps these bytes, and how to end that
   std::vector<core::Message> warnings;    ///< what a dry run should say before the question
   bool complete = true;                   ///< false: a node was offline, so it has to be repeated
+  core::LossPreview preview;
 };
 
 /// Erases `request.within`: prunes it, and empties its versions and songs from the trash. Unless it is a dry

@@ -7,9 +7,11 @@
 #include <system_error>
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/shell_word.hpp"
 #include "core/unique_fd.hpp"
 #include "rules/ingest/encoding.hpp"
 #include "services/folders/walk.hpp"
@@ -81,6 +83,17 @@ core::Result<std::vector<std::vector<std::uint8_t>>> read_ranges(const std::stri
     KADENZA_TRY_VOID(read_exactly(file.get(), path, range.offset, std::as_writable_bytes(part)));
   }
   return parts;
+}
+
+std::string path_argument(const std::string& path) {
+  const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7F; };
+  if (display_path(path) == path && std::ranges::none_of(path, is_control)) return core::shell_word(path);
+  std::string word = "$'";
+  for (const unsigned char c : path) {
+    const bool is_plain = !is_control(c) && c < 0x80 && c != '\'' && c != '\\';
+    word += is_plain ? std::string(1, static_cast<char>(c)) : fmt::format("\\x{:02x}", c);
+  }
+  return word + "'";
 }
 
 }  // namespace kadenza::services::folders

@@ -16,6 +16,9 @@ namespace kadenza::services::folders {
 
 /// The path as UTF-8, for people.
 std::string display_path(std::string_view path);
+/// The path as a word of a command. Bytes that cannot be shown or pasted are written as escapes, which bash
+/// and zsh understand.
+std::string path_argument(const std::string& path);
 core::Message read_failure(std::string_view path, int error);
 
 /// kTooLarge above `limit`; kForbidden if the file turns out to lie in one of `private_directories`.

@@ -17,6 +17,7 @@
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/vanished/upgrades.hpp"
 #include "services/folders/walk.hpp"
 #include "services/listeners/parallel.hpp"
 
@@ -80,6 +81,7 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   // The client reads a time of zero as unknown.
   BackupFile file{path, std::max<std::uint64_t>(known.stamp.modified_ns, 1),
                   held.value_or(library::FileSong{{}, {}, known.stamp.size}), known.deleted};
+  file.inode = known.inode;
   if (query.suspect && !known.suspect->has_good_copy) {
     file.unavailable =
         core::message("folder_repair_no_copy",
@@ -194,10 +196,10 @@ Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& li
   co_return Result<void>();
 }
 
-/// A deleted file leaves the list if another path has its bytes, because it looks like a move. An album must
-/// come back whole, so for a directory this adds those that went with its last deletion and have a twin
-/// outside it. For the whole folder it adds those of the last 30 days whose twins are no move's target: each
-/// was there before the file, or a day before its deletion.
+/// An empty file leaves the list when it is deleted, and before 0.8.0 so did any whose bytes another path
+/// had. An album must come back whole, so for a directory this adds those that went with its last deletion
+/// and have a twin outside it. For the whole folder it adds those of the last 30 days whose twins are no
+/// move's target: each was there before the file, or a day before its deletion.
 Task<Result<void>> add_deleted_duplicates(const Context& context, SharedFileList& list,
                                           const BackupQuery& query, BackupListing& listing,
                                           std::vector<WantedFile>& wanted) {
@@ -218,6 +220,7 @@ Task<Result<void>> add_deleted_duplicates(const Context& context, SharedFileList
   }
   for (const auto& entry : gone) {
     const auto held = held_file(entry.second);
+    if (held && entry.second.first_seen != core::WallTime()) continue;
     std::vector<std::string> twins = held ? known.paths_of(held->id) : std::vector<std::string>();
     std::erase_if(twins, [&](const std::string& other) {
       return held_file(*known.find(other)).value_or(library::FileSong()).audio != held->audio;
@@ -372,6 +375,9 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
       if (query.originals && !query.suspect) continue;
       const bool is_renamed = file.deleted && is_in_the_way(list->known(), path, query);
       add_backup_entry(is_renamed ? path + ".deleted" : path, file, query, listing, wanted);
+      if (const auto better = replacements_of(list->known(), path);
+          !better.empty() && !listing.files.empty() && listing.files.back().path == path)
+        listing.files.back().replaced_by = better.front();
     }
     listing.complete = list.is_complete();
   }

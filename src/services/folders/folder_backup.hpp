@@ -30,6 +30,8 @@ struct BackupFile {
   std::shared_ptr<const core::Song> other_rip = {};
   std::optional<library::FileSong> earlier_tags = {};  ///< a readable version of an unavailable file
   bool has_spare_copy = false;                         ///< this node stores its song, and so does another
+  std::uint64_t inode = 0;                             ///< as in KnownFile
+  std::string replaced_by = {};  ///< the path of a file that has taken the place of this deleted one
 };
 
 struct BackupQuery {

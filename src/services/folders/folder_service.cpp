@@ -26,8 +26,11 @@
 #include "services/folders/damage.hpp"
 #include "services/folders/disc_images.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/folder_events.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/hung_paths.hpp"
+#include "services/folders/owners.hpp"
+#include "services/folders/previews.hpp"
 #include "services/folders/restore/restored_files.hpp"
 #include "services/folders/restore/restores.hpp"
 #include "services/folders/takeover.hpp"
@@ -171,6 +174,7 @@ bool FolderService::has_read(const std::string& id) const {
 std::shared_ptr<Folder> FolderService::make_folder(const FolderSettings& settings) {
   auto folder = std::make_shared<Folder>(context_, settings);
   folder->state().restoring = restores_->is_writing(settings.id);
+  context_.deferred_files->set_own_folder(settings.id, true);
   return folders_[settings.path] = std::move(folder);
 }
 
@@ -245,9 +249,10 @@ Task<Result<FoundFolder>> FolderService::find(std::string selector, bool reload)
   std::vector<FoundFolder> found;
   for (const auto& folder : own) {
     const FolderSettings& settings = folder->state().settings;
-    found.push_back({{settings.id, context_.node, settings.path, settings.owner},
-                     folder,
-                     std::shared_ptr<SharedFileList>(folder, &folder->state().list)});
+    found.push_back(
+        {{settings.id, context_.node, settings.path, settings.owner, settings.epoch, context_.self},
+         folder,
+         std::shared_ptr<SharedFileList>(folder, &folder->state().list)});
   }
   if (found.empty()) {
     // A restore must work when half of the nodes are dead. It reports that its list may be incomplete.
@@ -363,10 +368,14 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
     const auto all = co_await file_lists::listed_folders(context_.documents, context_.deadline());
     const auto listed = all.value_or(std::vector<ListedFolder>());
     const auto current = std::ranges::find(listed, settings.id, &ListedFolder::id);
-    const std::uint64_t epoch = current != listed.end() ? current->epoch : 0;
+    std::uint64_t epoch = current != listed.end() ? current->epoch : 0;
+    // A node that took it over may have forgotten it since.
+    const auto index =
+        co_await context_.documents.read(file_lists::index_name(settings.id), context_.deadline());
+    if (index) epoch = std::max(epoch, after_takeovers({}, index->document).epoch);
     // A successor has the name of the old machine, which may be repaired and return.
-    const bool is_own = has_read(settings.id) && current != listed.end() && current->node == context_.node &&
-                        epoch == settings.epoch;
+    const bool is_own = has_read(settings.id) && current != listed.end() &&
+                        Owners(context_).is_own(*current) && epoch == settings.epoch;
     const auto now = static_cast<std::uint64_t>(context_.clock.wall_now().time_since_epoch().count());
     if (!request.id.empty() && !is_own) settings.epoch = std::max({epoch + 1, settings.epoch + 1, now});
     // The id has gone to another node since this path was removed, so the path starts anew.
@@ -437,6 +446,16 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
   KADENZA_CO_TRY(const auto settings, co_await settings_for(request));
   const bool takes_over = !request.id.empty() && !select(settings.id);
   if (takes_over) {
+    KADENZA_CO_TRY(const auto former, co_await find(settings.id, false));
+    if (request.can_ask && !Owners(context_).allows(library::FolderAction::kTakeOver, former.listed)) {
+      co_return core::fail(Errc::kConflict,
+                           core::message("folder_takeover_question",
+                                         "This is the folder {} of the node {}, a member of this cluster. If "
+                                         "you take it over, that node "
+                                         "stops backing it up, and its owner is told.",
+                                         display_path(former.listed.root), former.listed.node));
+    }
+    KADENZA_CO_TRY_VOID(co_await note_former_reader(context_, *former.list, former.listed));
     if (folders_.contains(settings.path)) KADENZA_CO_TRY_VOID(co_await give_way(settings.path));
     KADENZA_CO_TRY_VOID(co_await restores_->note_takeover(settings, request.for_restore));
     foreign_.reset();
@@ -550,6 +569,7 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   context_.referenced_songs.set_offline(state.settings.path, false);
   auto settings = state.settings;
   settings.removed = true;
+  context_.deferred_files->set_own_folder(settings.id, false);
   settings.browsable = false;
   if (state.listed && reader && !is_taken_over) (void)co_await share_options(context_, settings);
   KADENZA_CO_TRY_VOID(co_await restores_->drop(settings.id));
@@ -562,6 +582,12 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
   if (selector.empty()) co_return unknown_folder(selector);
   if (forget) KADENZA_CO_TRY_VOID(context_.check_writable());
   KADENZA_CO_TRY(auto found, co_await find(selector, true));
+  if (!found.local && !forget && !Owners(context_).allows(library::FolderAction::kForget, found.listed)) {
+    co_return core::fail(
+        Errc::kNotFound,
+        core::message("folder_remove_elsewhere", "This node does not read {}. Run this on its node, {}.",
+                      selector, found.listed.node));
+  }
   if (!found.local && !forget) {
     co_return core::fail(
         Errc::kNotFound,
@@ -586,12 +612,13 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
     found.listed = latest;
   }
   // Friends often use the same path, such as /music in containers.
-  const bool is_foreign = !found.local && found.listed.node != context_.node;
+  const bool is_foreign = !found.local && !Owners(context_).is_own(found.listed);
   if (is_foreign && selector != found.listed.id) {
     co_return core::fail(
         Errc::kConflict,
-        core::message("folder_forget_elsewhere", "{} belongs to the node {}. To forget it, give its id, {}.",
-                      selector, found.listed.node, found.listed.id));
+        core::message("folder_forget_elsewhere",
+                      "{} belongs to the node {}. It is the folder {}, and not one of this node.", selector,
+                      found.listed.node, found.listed.id));
   }
   if (found.local && forget) {
     KADENZA_CO_TRY(const auto reader, co_await taken_over_by(found.local->state(), Confirmation::kMajority));
@@ -601,7 +628,7 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
           core::message(
               "folder_taken_over",
               "The node {} now reads this folder and needs its file list. Remove it here without --forget.",
-              *reader));
+              reader->node));
     }
   }
   if (found.local) {
@@ -625,28 +652,50 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
 }
 
 Task<Result<void>> FolderService::forget_folder(FoundFolder found) {
-  const bool is_foreign = found.listed.node != context_.node;
+  const Owners owners(context_);
+  const bool is_foreign = !owners.is_own(found.listed);
   const bool is_own = !is_foreign && has_read(found.listed.id);
-  KADENZA_CO_TRY_VOID(co_await release_folder(context_, *found.list, found.listed, is_own));
-  KADENZA_CO_TRY_VOID(
-      co_await file_lists::unlist_folder(context_.documents, found.listed.id, context_.deadline()));
+  if (!owners.allows(library::FolderAction::kForget, found.listed))
+    KADENZA_CO_TRY_VOID(co_await note_forgotten(context_, found.listed.id));
+  KADENZA_CO_TRY(auto former, co_await release_folder(context_, *found.list, found.listed, is_own));
+  if (!owners.allows(library::FolderAction::kForget, found.listed))
+    former.reset();  // its node lists it again
+  auto unlisting = former
+                       ? hand_back(context_, found.listed, *former)
+                       : file_lists::unlist_folder(context_.documents, found.listed.id, context_.deadline());
+  KADENZA_CO_TRY_VOID(co_await std::move(unlisting));
   foreign_.reset();
   auto registry = registry_;
   // Another node may still read the folder. It lists it again when it starts, and needs its files then.
   if (std::erase_if(registry, [&](const FolderSettings& old) { return old.id == found.listed.id; }) > 0) {
     SharedFileList& list = *found.list;
-    while (!is_foreign && !list->known().files().empty())
-      list->erase(std::string(list->known().files().begin()->first));
+    std::vector<std::string> keys;
+    for (const auto& [key, file] : list->known().files()) {
+      if (!is_foreign && (!former || !owners.other_owner(file))) keys.push_back(key);
+    }
+    for (const std::string& key : keys) list->erase(key);
     KADENZA_CO_TRY_VOID(co_await list.save());
     const file_lists::VersionFilter all = [](const std::string&, const rules::ingest::KnownFile&) {
       return true;
     };
-    if (!is_foreign)
+    if (!is_foreign && !former)
       KADENZA_CO_TRY_VOID(
           co_await file_lists::drop_versions(context_.documents, found.listed.id, all, context_.deadline()));
     KADENZA_CO_TRY_VOID(co_await save(std::move(registry)));
   }
   co_return co_await restores_->drop(found.listed.id);
+}
+
+Task<Result<core::LossPreview>> FolderService::preview_forgetting(std::string selector) {
+  KADENZA_CO_TRY(const auto found, co_await find(selector, true));
+  const Owners owners(context_);
+  GivenUp given_up;
+  given_up.on_disk = found.local && !found.local->progress().problem;
+  for (const auto& [key, file] : (*found.list)->known().files()) {
+    const auto owner = owners.other_owner(file);
+    if (!owner || owner == owners.member_of(found.listed)) given_up.keys.insert(key);
+  }
+  co_return co_await preview_of(context_, *found.list, std::move(given_up));
 }
 
 Task<Result<Pruned>> FolderService::remove_songs(std::string selector, bool dry_run) {
@@ -709,59 +758,50 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::find_local(std::string sele
   co_return found.local;
 }
 
-Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::string path) {
+Task<Result<AcceptPlan>> FolderService::accept(std::string selector, AcceptRequest request) {
   KADENZA_CO_TRY_VOID(context_.check_writable());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));
   auto settings = folder->state().settings;
-  if (std::erase(settings.erased, path) + std::erase(settings.erased_hashes, erased_path_hash(path)) > 0) {
+  AcceptPlan plan;
+  for (const std::string& path : request.scope) {
+    if (!request.versions &&
+        std::erase(settings.erased, path) + std::erase(settings.erased_hashes, erased_path_hash(path)) > 0)
+      plan.paths.insert(path);
+  }
+  if (!plan.paths.empty()) {
+    if (request.dry_run) co_return plan;
     KADENZA_CO_TRY(folder, co_await reconfigure(settings));
     if (!stopped_) folder->start();
     KADENZA_CO_TRY_VOID(co_await scan_now(folder));
-    co_return 1;
+    co_return plan;
   }
-  // The scan may find changes that the owner has not been told about. Those count only for a file that is
-  // named, and was not just waiting to be read.
-  const PathSet scope{path};
-  const bool is_postponed = folder->state().postponed.contains(path);
-  std::set<core::Digest> shown;
-  for (const auto& [key, file] : folder->state().list->known().files()) {
-    const auto held = held_file(file);
-    if (held && (file.suspect || is_original(key))) shown.insert(held->audio);
-  }
-  OriginalFilter is_given_up = [&](const std::string& changed, const core::Digest& hash) {
-    if (changed == path) return !is_postponed;
-    return is_within(changed, scope) && shown.contains(hash);
-  };
-  auto accepted = accept_changes(folder->state(), path);
+  FolderState& state = folder->state();
+  auto seen = change_versions(state.list->known());
   KADENZA_CO_TRY_VOID(co_await scan_now(folder));
-  KADENZA_CO_TRY(auto changed, co_await accept_originals(folder->state(), std::move(is_given_up)));
-  KADENZA_CO_TRY_VOID(co_await folder->state().list.save());
-  accepted.merge(changed);
-  co_return accepted.size();
+  if (request.dry_run || !request.shown.empty()) seen = change_versions(state.list->known());
+  plan = plan_accept(state, request, seen);
+  KADENZA_CO_TRY_VOID(check_as_shown(plan.preview, request.shown));
+  PathSet postponed;
+  for (const std::string& path : state.postponed) {
+    if (!request.versions && is_within(path, request.scope)) postponed.insert(path);
+  }
+  plan.paths.insert(postponed.begin(), postponed.end());
+  if (request.dry_run) co_return plan;
+
+  state.hurried.insert(postponed.begin(), postponed.end());
+  for (const std::string& path : plan.damaged) accept_damage(state, path);
+  if (!plan.damaged.empty() || !postponed.empty()) KADENZA_CO_TRY_VOID(co_await scan_now(folder));
+  OriginalFilter is_planned = [&plan](const std::string& path, const core::Digest& hash) {
+    return plan.originals.contains({path, hash});
+  };
+  KADENZA_CO_TRY_VOID(co_await accept_originals(state, std::move(is_planned)));
+  KADENZA_CO_TRY_VOID(co_await state.list.save());
+  co_return plan;
 }
 
-Task<Result<std::uint64_t>> FolderService::accept_changed(std::string selector, PathSet paths) {
-  KADENZA_CO_TRY_VOID(context_.check_writable());
-  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
-  KADENZA_CO_TRY(const auto folder, co_await find_local(selector));
-  std::set<core::Digest> shown;
-  for (const auto& [key, file] : folder->state().list->known().files()) {
-    const auto held = held_file(file);
-    if (held && is_original(key) && paths.contains(path_of_key(key))) shown.insert(held->audio);
-  }
-  OriginalFilter is_given_up = [&](const std::string& changed, const core::Digest& hash) {
-    const auto* now = folder->state().list->known().find(changed);
-    return paths.contains(changed) && shown.contains(hash) &&
-           (now == nullptr || (!now->deleted && !now->suspect));
-  };
-  KADENZA_CO_TRY_VOID(co_await scan_now(folder));
-  KADENZA_CO_TRY(const auto accepted, co_await accept_originals(folder->state(), std::move(is_given_up)));
-  KADENZA_CO_TRY_VOID(co_await folder->state().list.save());
-  co_return accepted.size();
-}
-
-Task<Result<Erased>> FolderService::erase(std::string selector, std::string path, bool dry_run) {
+Task<Result<Erased>> FolderService::erase(std::string selector, std::string path, bool dry_run,
+                                          std::string shown) {
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (path.empty()) {
     co_return core::fail(Errc::kInvalidArgument,
@@ -774,12 +814,14 @@ Task<Result<Erased>> FolderService::erase(std::string selector, std::string path
   if (!folder->state().list.is_complete()) co_return incomplete_list();
   KADENZA_CO_TRY(const auto reader, co_await taken_over_by(folder->state(), Confirmation::kReadQuorum));
   auto settings = folder->state().settings;
-  if (reader) co_return std::unexpected(takeover_error(settings, *reader));
+  if (reader) co_return std::unexpected(takeover_error(context_, settings, *reader));
   KADENZA_CO_TRY(auto request, co_await prune_request(settings.id, settings.owner, true));
   request.within = path;
   request.dry_run = true;
   auto erased = co_await erase_files(folder->state(), request);
   if (dry_run || !erased) co_return erased;
+  KADENZA_CO_TRY_VOID(check_as_shown(erased->preview, shown));
+  auto preview = std::move(erased->preview);
 
   if (std::ranges::count(settings.erased, path) == 0) settings.erased.push_back(path);
   KADENZA_CO_TRY(folder, co_await reconfigure(settings));
@@ -788,10 +830,12 @@ Task<Result<Erased>> FolderService::erase(std::string selector, std::string path
   (void)co_await folder->state().list.load();
   if (folder->state().list.is_complete()) erased = co_await erase_files(folder->state(), request);
   if (!stopped_) folder->start();
+  if (erased) erased->preview = std::move(preview);
   co_return erased;
 }
 
-Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies, bool dry_run) {
+Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies, bool dry_run,
+                                          std::string within, std::string shown) {
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   KADENZA_CO_TRY(auto found, co_await find(selector, true));
   if (!found.local && with_copies) {
@@ -799,7 +843,7 @@ Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies
     found.listed = latest;
   }
   const auto own = std::ranges::find(registry_, found.listed.id, &FolderSettings::id);
-  const bool moved_away = !found.local && found.listed.node != context_.node;
+  const bool moved_away = !found.local && !Owners(context_).is_own(found.listed);
   if (restores_->membership_of(found.listed) == Reader::kRemoved) {
     co_return core::fail(
         Errc::kNotFound,
@@ -837,6 +881,8 @@ Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies
   }
   KADENZA_CO_TRY(auto request, co_await prune_request(found.listed.id, found.listed.owner, with_copies));
   request.whole_folder = !found.local;
+  request.within = std::move(within);
+  request.shown = std::move(shown);
   request.dry_run = dry_run;
   co_return co_await prune_list(context_, *found.list, std::move(request));
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/semaphore.hpp"
+#include "services/folders/changes/accept_plan.hpp"
 #include "services/folders/erase.hpp"
 #include "services/folders/folder.hpp"
 #include "services/folders/folder_backup.hpp"
@@ -34,6 +35,8 @@ struct AddRequest {
   /// A restore is about to write folder `id` here. It replaces a folder that the node reads at `path`.
   bool for_restore = false;
   bool configured = false;  ///< as in FolderSettings; the directory need not exist
+  bool can_ask =
+      false;  ///< fail with `folder_takeover_question` instead of taking another member's folder over
 };
 
 /// A folder of any node, with its file list loaded.
@@ -80,20 +83,21 @@ class FolderService {
   /// Stops scanning the folder and drops its references. `forget` also drops its holds and file list, and
   /// works for another node's folder too.
   core::Task<core::Result<file_lists::ListedFolder>> remove(std::string selector, bool forget);
+  /// What remove() with `forget` gives up.
+  core::Task<core::Result<core::LossPreview>> preview_forgetting(std::string selector);
   /// Moves the songs that only this folder had to the trash. The id of a forgotten folder works too.
   /// kConflict if the folder is another member's, or still read here.
   core::Task<core::Result<Pruned>> remove_songs(std::string selector, bool dry_run);
   /// Scans first, so that a file which has moved or returned does not count as deleted. kConflict if the
   /// folder is offline.
-  core::Task<core::Result<Pruned>> prune(std::string selector, bool with_copies, bool dry_run);
-  /// Takes the suspect and postponed files within the relative `path` as edits, scans, and releases the
-  /// originals there. An erased `path` is read
-  /// again instead. Returns the number of paths. kConflict if the folder is offline.
-  core::Task<core::Result<std::uint64_t>> accept(std::string selector, std::string path);
-  /// Releases the originals that these files had before the call, and nothing else. Otherwise as accept().
-  core::Task<core::Result<std::uint64_t>> accept_changed(std::string selector, PathSet paths);
+  core::Task<core::Result<Pruned>> prune(std::string selector, bool with_copies, bool dry_run,
+                                         std::string within = {}, std::string shown = {});
+  /// Scans, takes the suspect and postponed files in the scope as edits, and releases the originals there. An
+  /// erased path is read again instead. kConflict if the folder is offline.
+  core::Task<core::Result<AcceptPlan>> accept(std::string selector, AcceptRequest request);
   /// Excludes the relative `path`, and deletes its backup at once. The file itself is not touched.
-  core::Task<core::Result<Erased>> erase(std::string selector, std::string path, bool dry_run);
+  core::Task<core::Result<Erased>> erase(std::string selector, std::string path, bool dry_run,
+                                         std::string shown = {});
 
  private:
   explicit FolderService(Context context);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "services/folders/coverage.hpp"
+#include "services/folders/owners.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -22,6 +23,11 @@ constexpr auto kQuietTime = std::chrono::days(2);
 bool have_same_bytes(const KnownFile& a, const KnownFile& b) {
   const auto first = held_file(a), second = held_file(b);
   return first && second ? first->audio == second->audio : a.stamp.size == b.stamp.size;
+}
+
+bool may_be_retag(const KnownFile& a, const KnownFile& b) {
+  if (a.audio.packets != core::Digest{} && a.audio.packets == b.audio.packets) return true;
+  return !a.songs.empty() && !b.songs.empty() && a.songs.front().stream == b.songs.front().stream;
 }
 
 }  // namespace
@@ -66,12 +72,19 @@ void SharedFileList::put(const std::string& path, KnownFile file, core::WallTime
   file.since = now;
   file.until = file.deleted ? now : core::WallTime();
   file.changes = 0;
+  file.first_seen = now;
+  file.replaced_by = {};
+  // A suspect entry, or one with a gap, describes a version that this disk may never have had.
+  if (!file.deleted && !file.suspect && file.gap == KnownFile::Gap::kNone)
+    file.reader = reader_key(context_.self);
   if (old != nullptr) {
     const bool same_bytes = have_same_bytes(*old, file);
     const bool continues = !old->deleted && same_bytes && old->stamp.modified_ns == file.stamp.modified_ns;
     // Erasing the file must find the damaged versions too.
     const bool damage_ends = old->suspect && (!file.suspect || file.suspect->hash != old->suspect->hash);
     if (continues) file.since = old->since;
+    if (same_bytes || may_be_retag(*old, file))
+      file.first_seen = std::max(old->arrival(), core::WallTime(std::chrono::milliseconds(1)));
     if (!continues || damage_ends) keep_version(path, *old, now);
     if (now - old->since < kQuietTime) file.changes = old->changes + (same_bytes ? 0 : 1);
   }

@@ -137,6 +137,8 @@ struct FolderState {
   std::set<std::string> postponed;    ///< paths that change too often, and wait for their next backup
   std::set<std::string> hurried;      ///< those whose owner does not want to wait
   std::map<std::string, core::SongId> changed_while_removed;  ///< the paths with KnownFile::applied
+  std::map<std::string, std::uint64_t, std::less<>> ignored;  ///< as Walk::ignored, for the whole folder
+  std::string disk;                                           ///< as in Walk
   std::atomic<bool> stopping = false;
 };
 

@@ -8,10 +8,12 @@
 #include <map>
 #include <set>
 #include <span>
+#include <string_view>
 #include <utility>
 
 #include "core/blocking.hpp"
 #include "core/message_ids.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/damage.hpp"
@@ -31,13 +33,16 @@ struct CoverageCounter::Listing {
     rules::ingest::FileStamp stamp;
     std::optional<library::FileSong> held;
     std::uint32_t shard = 0;
-    bool saved = true, has_songs = false;
+    bool saved = true, has_songs = false, untagged = false;
+    std::uint64_t content = 0;   ///< content_key()
+    std::size_t album_hash = 0;  ///< of its directory, if it is audio
     /// The path and full entry. Null in the common case of a present file that its hold fully describes.
     std::unique_ptr<std::pair<std::string, KnownFile>> whole;
   };
 
   std::deque<Entry> entries;
   std::map<std::string, std::vector<library::FileSong>> originals;  ///< by path
+  std::set<std::uint64_t> original_contents;
   bool complete = true, has_holds = false;
   core::Instant read_at{};
   core::WallTime last_change{};
@@ -55,6 +60,75 @@ constexpr auto kBusyShardTime = std::chrono::milliseconds(300);
 
 bool is_corrupt(const KnownFile& file) {
   return !file.deleted && !file.suspect && file.audio.state == rules::ingest::AudioCheck::State::kCorrupt;
+}
+
+/// Equal for files with the same audio or, without songs, the same bytes.
+std::uint64_t content_key(const KnownFile& file) {
+  const bool has_stream = file.songs.size() == 1 && file.songs.front().stream != core::Digest{};
+  return DeferredFiles::key_of(has_stream ? file.songs.front().stream
+                                          : held_file(file).value_or(library::FileSong()).audio);
+}
+
+/// Fills in what needs the whole list. `without_backup` are deleted paths.
+void judge_changes(const FolderState& folder, const CoverageCounter::Listing& listing,
+                   const PathSet& without_backup, FolderCoverage& coverage) {
+  PathSet ignored;
+  for (const auto& [path, files] : folder.ignored) {
+    ignored.insert(path);
+    coverage.ignored.count += files;
+    if (files > 0 && coverage.ignored.files.size() < FolderCoverage::kNamedMax)
+      coverage.ignored.files.push_back({.path = path.empty() ? "." : path});
+  }
+  if (coverage.deleted.count + coverage.changed.count == 0) return;
+  std::vector<std::uint64_t> contents, albums;
+  std::map<std::size_t, const StatusEntry*> changed;
+  for (const auto& original : listing.originals)
+    changed.try_emplace(std::hash<std::string>()(original.first));
+  const auto is_deleted = [](const StatusEntry& entry) { return entry.whole && entry.whole->second.deleted; };
+  for (const StatusEntry& entry : listing.entries) {
+    if (const auto found = changed.find(entry.path_hash); found != changed.end()) found->second = &entry;
+    if (is_deleted(entry)) continue;
+    if (!entry.whole || !is_corrupt(entry.whole->second)) contents.push_back(entry.content);
+    albums.push_back(entry.album_hash);
+  }
+  for (const auto& original : listing.originals) {
+    const StatusEntry* now = changed.at(std::hash<std::string>()(original.first));
+    if (now != nullptr && is_deleted(*now)) continue;
+    const bool is_stripped = now != nullptr && now->untagged &&
+                             (!now->has_songs || listing.original_contents.contains(now->content));
+    auto& named = is_stripped ? coverage.stripped : coverage.altered;
+    if (named.count++ < FolderCoverage::kNamedMax) named.files.push_back({.path = original.first});
+  }
+  std::ranges::sort(contents);
+  std::ranges::sort(albums);
+  std::vector<DeletedFile> deleted;
+  for (const StatusEntry& entry : listing.entries) {
+    if (!is_deleted(entry)) continue;
+    const auto& [path, file] = *entry.whole;
+    deleted.push_back({.path = path,
+                       .size = file.stamp.size,
+                       .time = file.until,
+                       .is_audio = is_recording(path, file),
+                       .is_explained = file.is_replaced() || is_within(path, ignored) ||
+                                       std::ranges::binary_search(contents, entry.content),
+                       .album_remains = std::ranges::binary_search(albums, entry.album_hash),
+                       .has_backup = !without_backup.contains(path)});
+  }
+  coverage.vanished = find_vanished(deleted, listing.entries.size(), folder.context.clock.wall_now());
+  if (!coverage.fits()) coverage.prunable = find_prunable(deleted);
+}
+
+std::string node_on_same_disk(const FolderState& folder, const library::Backup& backup) {
+  std::string name;
+  std::uint64_t here = 0, elsewhere = 0;
+  for (const core::NodeHealth& node : backup.nodes) {
+    const bool shares =
+        !folder.disk.empty() && backup.disks.contains(node.id) && backup.disks.at(node.id) == folder.disk;
+    if (shares) name = node.name;
+    auto& most = shares ? here : elsewhere;
+    most = std::max(most, node.songs);
+  }
+  return here > elsewhere ? name : "";
 }
 
 /// The files that scans have left out, refused or put off, by the hash of their path. Blocking.
@@ -176,9 +250,17 @@ class CoverageTally {
     if (file.suspect) name(result_.suspect, file);
     file.deleted = known.deleted;
     if (file.deleted) deletions_.emplace_back(known.until, &path);
+    if (file.state.coverage == Coverage::kMissing) without_backup_.insert(path);
+    file.replaced = known.is_replaced();
+    if (file.replaced) {
+      ++result_.replaced;
+      file.state.reason = core::message("folder_file_replaced", "another encoding has replaced it");
+    }
     if (file.state.coverage != Coverage::kMissing) result_.bytes_needed += file.size;
     count(std::move(file));
   }
+
+  const PathSet& without_backup() const { return without_backup_; }
 
   FolderCoverage finish() {
     for (const auto& [hash, file] : seen_) {
@@ -231,13 +313,8 @@ class CoverageTally {
 
   void count_deletions() {
     std::ranges::stable_sort(deletions_, std::greater(), &Deletion::first);
-    auto last = deletions_.begin();
-    for (auto first = last; first != deletions_.end(); ++first) {
-      name(result_.deleted, {.path = *first->second, .deleted = true});
-      if (first->first == core::WallTime()) continue;  // an earlier release kept no time
-      while (last != deletions_.end() && first->first - last->first <= std::chrono::days(1)) ++last;
-      result_.deleted_in_a_day = std::max(result_.deleted_in_a_day, static_cast<std::uint64_t>(last - first));
-    }
+    for (const Deletion& deletion : deletions_)
+      name(result_.deleted, {.path = *deletion.second, .deleted = true});
   }
 
   static void name(FolderCoverage::Named& named, const FolderCoverage::File& file) {
@@ -259,6 +336,7 @@ class CoverageTally {
   std::map<std::size_t, SeenFile> seen_;                 ///< those that no entry has accounted for
   std::map<std::string, FolderCoverage::File> changed_;  ///< likewise
   std::vector<Deletion> deletions_;
+  PathSet without_backup_;
   const bool with_files_;
   std::size_t next_song_ = 0, next_file_ = 0;
   FolderCoverage result_;
@@ -289,8 +367,10 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
   listing->has_holds = context.referenced_songs.has_holds();
   listing->read_at = context.clock.now();
   const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
-    if (const auto held = held_file(file); held && is_original(path))
+    if (const auto held = held_file(file); held && is_original(path)) {
       listing->originals[std::string(path_of_key(path))].push_back(*held);
+      listing->original_contents.insert(content_key(file));
+    }
     if (is_displaced(path) || path.ends_with('/')) return;
     listing->last_change = std::max(listing->last_change, listed_at(file));
     StatusEntry& entry = listing->entries.emplace_back();
@@ -301,6 +381,10 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
     entry.shard = file.shard;
     entry.saved = list->is_saved(path, file.shard);
     entry.has_songs = !is_cue_image(file);
+    entry.untagged = file.tagging == KnownFile::Tagging::kUntagged;
+    entry.content = content_key(file);
+    if (is_recording(path, file))
+      entry.album_hash = std::hash<std::string_view>()(rules::ingest::folder_of(path));
     if (with_files || !entry.held || file.deleted || file.suspect || is_corrupt(file) ||
         file.gap != KnownFile::Gap::kNone)
       entry.whole = std::make_unique<std::pair<std::string, KnownFile>>(path, file);
@@ -374,7 +458,10 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files, bool scanni
   coverage.list_backed_up = listing->complete && all_saved && confirmed == shards &&
                             std::ranges::all_of(listing->entries, &StatusEntry::saved);
   coverage.backup_possible = backup.copies_wanted > 0;
+  coverage.same_disk = node_on_same_disk(folder_, backup);
   coverage.nodes = std::move(backup.nodes);
+  judge_changes(folder_, *listing, tally.without_backup(), coverage);
+  coverage.events = co_await read_events(context, folder_.settings);
   note_progress(coverage, added);
   co_return coverage;
 }

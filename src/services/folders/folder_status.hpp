@@ -11,7 +11,9 @@
 
 #include "core/health.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/folders/folder_events.hpp"
 #include "services/folders/folder_state.hpp"
+#include "services/folders/vanished/deletions.hpp"
 
 namespace kadenza::services::folders {
 
@@ -25,7 +27,7 @@ struct FolderCoverage {
     std::uint64_t size = 0;
     FileCoverage state;
     std::optional<core::SongId> song;
-    bool suspect = false, changed = false, corrupt = false, deleted = false;
+    bool suspect = false, changed = false, corrupt = false, deleted = false, replaced = false;
   };
   /// A number of files, and up to kNamedMax of them.
   struct Named {
@@ -46,11 +48,18 @@ struct FolderCoverage {
   bool fits(std::uint64_t freed_now = 0, std::uint64_t freed_in_all = 0) const;
 
   std::array<Count, kCoverageNames.size()> counts{};
-  Named suspect, gaps;                  ///< gaps are unreadable or too large
-  Named changed;                        ///< the paths with originals
-  Named corrupt;                        ///< damaged since before their first scan
-  Named deleted;                        ///< and not pruned
-  std::uint64_t deleted_in_a_day = 0;   ///< the most of those that went within 24 hours
+  Named suspect, gaps;         ///< gaps are unreadable or too large
+  Named changed;               ///< the paths with originals
+  Named corrupt;               ///< damaged since before their first scan
+  Named deleted;               ///< and not pruned
+  std::uint64_t replaced = 0;  ///< those of them that KnownFile::is_replaced()
+  Vanished vanished;
+  Prunable prunable;        ///< only while the backup lacks space
+  Named altered, stripped;  ///< the present ones among `changed`: with other audio, and without their tags
+  Named ignored;  ///< the paths with audio that ignore files leave out; `count` is that of the audio files
+  std::string
+      same_disk;  ///< a node that stores this folder's files on the folder's disk, if no other has them all
+  FolderEvents events;
   core::WallTime last_change{};         ///< the latest listed_at() of all entries
   std::uint64_t original_bytes = 0;     ///< of the originals that have a copy
   std::uint64_t images_left_out = 0;    ///< files that may be disc images

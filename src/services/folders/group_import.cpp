@@ -474,6 +474,8 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
     break;
   }
   known.songs.push_back(std::move(outcome.source));
+  const bool has_names = !song.read.title.empty() || !song.read.artist.empty() || !song.read.album.empty();
+  known.tagging = has_names ? KnownFile::Tagging::kTagged : KnownFile::Tagging::kUntagged;
   known.duration = std::max(found.properties.duration, std::chrono::milliseconds(1));
   co_return known;
 }

@@ -182,7 +182,10 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
     if (entry == listed_now->end()) {
       // Another node has forgotten the folder. Its files must not leave the trash while no restore can find
       // it.
-      file_lists::ListedFolder own{settings.id, context.node, settings.path, settings.owner, settings.epoch};
+      file_lists::ListedFolder own{settings.id,    context.node,   settings.path,
+                                   settings.owner, settings.epoch, context.self};
+      KADENZA_CO_TRY(const auto latest, co_await latest_reader(context, own, context.deadline()));
+      if (latest.epoch > own.epoch) co_return false;
       KADENZA_CO_TRY_VOID(
           co_await file_lists::list_folder(context.documents, std::move(own), context.deadline()));
     } else if (entry->epoch > settings.epoch) {
@@ -226,7 +229,7 @@ Task<Result<void>> keep_offline_folder(FolderState& folder, bool is_listed) {
   const Context& context = folder.context;
   const FolderSettings& settings = folder.settings;
   // Without its epoch, which only a scan may record.
-  file_lists::ListedFolder own{settings.id, context.node, settings.path, settings.owner};
+  file_lists::ListedFolder own{settings.id, context.node, settings.path, settings.owner, 0, context.self};
   KADENZA_CO_TRY(const auto latest, co_await latest_reader(context, own, context.deadline()));
   if (latest.epoch != settings.epoch) co_return Result<void>();
   std::vector<library::FileSong> files;

@@ -13,6 +13,8 @@
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/owners.hpp"
+#include "services/folders/previews.hpp"
 #include "services/folders/takeover.hpp"
 #include "services/folders/walk.hpp"
 #include "services/library/cue_tracks.hpp"
@@ -46,14 +48,6 @@ core::Task<core::Result<void>> release_files(const Context& context, std::string
   co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
 }
 
-/// None unless exactly one member has the name, and it is not this node.
-std::optional<core::NodeId> other_member_named(const Context& context, const std::string& name) {
-  auto members = context.members();
-  std::erase_if(members, [&name](const auto& member) { return member.second != name; });
-  if (members.size() != 1 || name == context.node) return std::nullopt;
-  return members.begin()->first;
-}
-
 /// The dropped file may be that one's only backup, which the expiry guard then keeps.
 std::optional<core::SongId> hold_of_retagged_copy(const rules::ingest::KnownFiles& known,
                                                   const rules::ingest::KnownFile& file,
@@ -62,6 +56,26 @@ std::optional<core::SongId> hold_of_retagged_copy(const rules::ingest::KnownFile
   if (copies.empty() || request.whole_folder) return std::nullopt;
   const auto held = *held_file(*known.find(copies.front()));
   return core::Hold{held.id, request.folder}.id(held.audio);
+}
+
+/// The keys that the request covers and this node may give up.
+PathSet select_for_prune(const Context& context, const rules::ingest::KnownFiles& known,
+                         const PruneRequest& request, Pruned& pruned) {
+  const Owners owners(context);
+  const PathSet scope{request.within};
+  PathSet selected;
+  std::set<core::NodeId> others;
+  for (const auto& [key, file] : known.files()) {
+    if ((!file.deleted && !request.whole_folder) || !is_within(path_of_key(key), scope)) continue;
+    if (request.only && !request.only->contains(key)) continue;
+    // An original goes only with its path.
+    const auto* current = is_original(key) ? known.find(path_of_key(key)) : nullptr;
+    if (current != nullptr && !current->deleted && !request.whole_folder) continue;
+    const auto owner = owners.other_owner(file);
+    if (!owner) selected.insert(key);
+    if (owner && others.insert(*owner).second) pruned.warnings.push_back(owners.files_stay(*owner));
+  }
+  return selected;
 }
 
 void warn_song_stays(Pruned& pruned, const core::Song& song, const core::Message& why) {
@@ -123,9 +137,9 @@ core::Task<core::Result<void>> check_unused(const Context& context, std::string 
   const auto listed = std::ranges::find(all, id, &file_lists::ListedFolder::id);
   if (listed != all.end()) {
     KADENZA_CO_TRY(const auto latest, co_await confirmed_reader(context, *listed));
-    for (const auto& member : members) {
-      if (latest.node == member.second) reader = member.second;
-    }
+    const Owners owners(context);
+    if (owners.node_of(latest) != library::FolderNode::kLeft) reader = latest.node;
+    removed_here = removed_here && owners.allows(library::FolderAction::kRemoveSongs, latest);
   }
   if (reader.empty() || (removed_here && reader == context.node)) co_return core::Result<void>();
   co_return core::fail(
@@ -136,39 +150,54 @@ core::Task<core::Result<void>> check_unused(const Context& context, std::string 
                     reader));
 }
 
-core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,
-                                              file_lists::ListedFolder folder, bool own) {
+core::Task<core::Result<std::optional<core::NodeId>>> release_folder(const Context& context,
+                                                                     SharedFileList& list,
+                                                                     file_lists::ListedFolder folder,
+                                                                     bool own) {
+  const Owners owners(context);
   const core::Release release{.cause = core::Release::Cause::kForgotten,
                               .by = own ? folder.owner : "",
                               .host = context.node,
-                              .folder_node = other_member_named(context, folder.node)};
+                              .folder_node = owners.is_own(folder) ? std::nullopt : owners.member_of(folder),
+                              .proof = own ? core::Release::Proof::kAccepted : core::Release::Proof::kNone};
+  std::optional<core::NodeId> former;
+  std::set<core::Digest> theirs;
   std::vector<DroppedFile> files;
   for (const auto& [path, file] : list->known().files()) {
-    for (const auto& held : holds_of(file)) files.push_back({path, file.stamp.modified_ns, held});
+    const auto owner = owners.other_owner(file);
+    for (const auto& held : holds_of(file)) {
+      files.push_back({path, file.stamp.modified_ns, held});
+      if (!owner || owner == release.folder_node || !has_hold(path)) continue;
+      former = owner;
+      theirs.insert(held.audio);
+    }
   }
+  std::erase_if(files, [&theirs](const DroppedFile& file) { return theirs.contains(file.held.audio); });
   KADENZA_CO_TRY_VOID(co_await release_files(context, folder.id, std::move(files), release, own));
   // A hold may have reached the other nodes without its entry.
-  co_return co_await context.referenced_songs.release_all(folder.id, release, own);
+  if (!former) KADENZA_CO_TRY_VOID(co_await context.referenced_songs.release_all(folder.id, release, own));
+  co_return former;
 }
 
 core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
                                             PruneRequest request) {
+  Pruned pruned;
+  const PathSet selected = select_for_prune(context, list->known(), request, pruned);
   const auto is_present = [&](const core::SongId& song) {
-    if (request.in_other_folders.contains(song)) return true;
-    const auto exists = [&](const std::string& path) { return !list->known().find(path)->deleted; };
-    return !request.whole_folder && std::ranges::any_of(list->known().paths_of(song), exists);
+    const auto stays = [&](const std::string& key) {
+      return !is_displaced(key) &&
+             (!selected.contains(key) || (!request.whole_folder && !list->known().find(key)->deleted));
+    };
+    return request.in_other_folders.contains(song) ||
+           std::ranges::any_of(list->known().paths_of(song), stays);
   };
-  const PathSet scope{request.within};
   std::vector<std::string> paths;
   std::vector<library::FileSong> songs, files;
-  for (const auto& [path, file] : list->known().files()) {
-    if ((!file.deleted && !request.whole_folder) || !is_within(path_of_key(path), scope)) continue;
-    // An original goes only with its path, and says nothing about songs.
-    const auto* current = is_original(path) ? list->known().find(path_of_key(path)) : nullptr;
-    if (current != nullptr && !current->deleted && !request.whole_folder) continue;
+  for (const std::string& path : selected) {
+    const auto& file = *list->known().find(path);
     paths.push_back(path);
     files.push_back(held_file(file).value_or(library::FileSong()));
-    if (is_original(path)) continue;
+    if (is_original(path)) continue;  // it says nothing about songs
     for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
   }
   KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(songs, request.folder, files));
@@ -179,9 +208,6 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   KADENZA_CO_TRY(const auto earlier_tags,
                  co_await find_earlier_tags(context, request.folder, std::move(uncopied)));
 
-  Pruned pruned;
-  if (!request.dry_run && !request.songs_only)
-    KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
   std::set<core::SongId> seen, kept;
   std::vector<core::Song> leaving;
   listeners::IndexedJob decide = [&](std::size_t index) -> core::Task<core::Result<void>> {
@@ -221,6 +247,21 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     co_return core::Result<void>();
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(decide)));
+  const auto may_have_copy = [&](std::size_t i) {
+    return has_hold(paths[i]) &&
+           (backup.files[i].readable_as || earlier_tags.contains(files[i].audio) || !backup.complete);
+  };
+  GivenUp given_up;
+  for (std::size_t i = 0; i < paths.size() && request.with_copies; ++i) {
+    (may_have_copy(i) ? given_up.keys : given_up.lost).insert(paths[i]);
+  }
+  for (const core::Song& song : leaving) given_up.songs.insert(song.id);
+  KADENZA_CO_TRY(pruned.preview, co_await preview_of(context, list, std::move(given_up)));
+  KADENZA_CO_TRY_VOID(check_as_shown(pruned.preview, request.shown));
+
+  // Nothing was changed up to here.
+  if (!request.dry_run && !request.songs_only)
+    KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
   KADENZA_CO_TRY(auto refused,
                  co_await remove_pruned_songs(context, list, request, std::move(leaving), pruned));
   if (request.songs_only) co_return pruned;
@@ -234,8 +275,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     if (file == nullptr || (!file->deleted && !request.whole_folder) ||
         std::ranges::any_of(file->songs, is_kept))
       continue;
-    const bool has_copy = has_hold(paths[i]) && (backup.files[i].readable_as ||
-                                                 earlier_tags.contains(files[i].audio) || !backup.complete);
+    const bool has_copy = may_have_copy(i);
     if (has_copy && !request.with_copies) continue;
     if (has_copy && backup.files[i].held) ++pruned.released;
     if (has_copy && is_original(paths[i])) changed.emplace(path_of_key(paths[i]));

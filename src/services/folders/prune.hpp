@@ -2,12 +2,15 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "core/loss_preview.hpp"
 #include "services/folders/folder_state.hpp"
 #include "services/folders/song_uses.hpp"
+#include "services/folders/walk.hpp"
 
 /// Moves a folder's backed-up files to the trash when a user prunes or forgets the folder. Deleting a file on
 /// disk only marks its entry as deleted, so it can be restored until then. The caller loads the file list
@@ -21,8 +24,10 @@ struct PruneRequest {
   bool with_copies = false;
   bool dry_run = false;
   std::set<core::SongId> in_other_folders = {};
-  std::string within = {};  ///< only this file or directory
-  bool songs_only = false;  ///< whichever account they belong to; the list and the holds stay
+  std::string within = {};           ///< only this file or directory
+  bool songs_only = false;           ///< whichever account they belong to; the list and the holds stay
+  std::optional<PathSet> only = {};  ///< these keys of the list
+  std::string shown = {};            ///< as in check_as_shown()
 };
 
 struct Pruned {
@@ -31,6 +36,7 @@ struct Pruned {
   std::vector<core::Song> songs;        ///< the first 1,000 of the removed ones
   std::vector<SongUse> in_use;          ///< the removed ones with stars or playlist entries and no successor
   std::vector<core::Message> warnings;
+  core::LossPreview preview;
 };
 
 /// Takes deleted files off the list, releases their holds and removes their songs. Without `with_copies`,
@@ -44,8 +50,11 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
 /// Fails as confirmed_reader() does.
 core::Task<core::Result<void>> check_unused(const Context& context, std::string id, bool removed_here);
 
-/// Releases every hold of the folder. Its songs and its list stay. `own`: this node was the last to read it.
-core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,
-                                              file_lists::ListedFolder folder, bool own);
+/// Releases the holds of the folder. Its songs and its list stay. `own`: this node was the last to read it.
+/// Files that another member had before a takeover stay too, and that member is returned.
+core::Task<core::Result<std::optional<core::NodeId>>> release_folder(const Context& context,
+                                                                     SharedFileList& list,
+                                                                     file_lists::ListedFolder folder,
+                                                                     bool own);
 
 }  // namespace kadenza::services::folders

@@ -15,7 +15,9 @@
 #include "services/folders/album_import.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/changes/originals.hpp"
+#include "services/folders/folder_events.hpp"
 #include "services/folders/folder_playlists.hpp"
+#include "services/folders/hard_links.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/plain_files.hpp"
 #include "services/folders/restore/restored_files.hpp"
@@ -49,6 +51,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
     if (outcome.offline) co_return outcome;
     if (everything || walked->unwatched) folder_.unwatched = walked->unwatched;
     progress_.walk = std::move(*walked);
+    std::erase_if(folder_.ignored, [this](const auto& entry) { return is_within(entry.first, walk_.scope); });
+    folder_.ignored.merge(progress_.walk.ignored);
+    folder_.disk = walk_.disk;
     progress_.time = context_.clock.wall_now();
     Result<void> caught_up;
     if (!walk_.is_empty()) caught_up = co_await context_.check_caught_up();
@@ -83,6 +88,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
     if (!folder_.options_shared) {
       const auto shared = co_await share_options(context_, folder_.settings);
       folder_.options_shared = shared.has_value();
+      if (shared) co_await note_notifier(context_, folder_.settings.id);
     }
     if (!walk_.is_empty()) KADENZA_CO_TRY_VOID(co_await apply(request.full, caught_up));
     if (!walk_.is_empty() || !walk_.structure.directories.empty()) KADENZA_CO_TRY_VOID(co_await finish());
@@ -120,8 +126,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
     const bool has_no_news = folder_.listed && walk_.is_empty() && folder_.settings.epoch == 0;
     // Status and prune rely on a scan of everything to notice a takeover.
     if (has_no_news && !everything) co_return Result<void>();
-    file_lists::ListedFolder own{folder_.settings.id, context_.node, folder_.settings.path,
-                                 core::owner_key(progress_.owner), folder_.settings.epoch};
+    file_lists::ListedFolder own{folder_.settings.id,    context_.node,
+                                 folder_.settings.path,  core::owner_key(progress_.owner),
+                                 folder_.settings.epoch, context_.self};
     auto all =
         co_await file_lists::listed_folders(context_.documents, context_.clock.now() + kListingTimeout);
     if (all) {
@@ -135,7 +142,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
       folder_.taken_over.reset();
       if (entry != all->end() && entry->epoch > own.epoch) {
         folder_.listed = false;
-        folder_.taken_over = takeover_error(folder_.settings, entry->node);
+        folder_.taken_over = takeover_error(context_, folder_.settings, *entry);
+      } else if (latest && latest->epoch > own.epoch) {  // and has forgotten it, with its file list
+        folder_.taken_over = takeover_error(context_, folder_.settings, *latest);
       }
     }
     if (folder_.taken_over) co_return std::unexpected(*folder_.taken_over);
@@ -184,6 +193,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
       KADENZA_CO_TRY_VOID(co_await supersede(folder_, old, old.path));
     if (!progress_.restoring)
       KADENZA_CO_TRY_VOID(co_await settle_originals(folder_, progress_.moved, progress_.time));
+    co_await note_hard_links(progress_);
     // The playlists of a removed account have been erased with it.
     const auto owner = core::owner_key(progress_.owner);
     if (context_.accounts.principal_of(owner) || std::ranges::count(context_.users(), owner) > 0)

@@ -57,6 +57,7 @@ void ScanProgress::record(SeenFile file, const core::Error& error) {
   // A file that is too large or unreadable may be accepted after a change of settings.
   file.result = is_lasting(error) ? SeenFile::Result::kRefused : SeenFile::Result::kRetry;
   file.reason = error.detail.empty() ? core::Message(std::string(core::to_string(error.code))) : error.detail;
+  if (error.code == Errc::kMissingTags) untagged.insert(file.path);
   if (is_about_the_file(error)) {
     ++folder.counts.refused;
   } else {
@@ -85,9 +86,7 @@ Task<Result<void>> ScanProgress::retire(std::string path, KnownFile successor) {
   if (const auto admitted = folder.admitted.extract(path)) flag = admitted.mapped();
   if (flag && !flag->has_good_copy && (successor.is_empty() ? flag->stamp.size == 0 : flag->hash == bytes))
     successor.suspect = flag;
-  if (!old || old->deleted || old->songs.empty() || successor.songs.empty() ||
-      old->songs.front().stream != successor.songs.front().stream)
-    listed.insert(path);
+  if (untagged.contains(path) && !successor.suspect) successor.tagging = KnownFile::Tagging::kUntagged;
   list_file(folder, path, successor, time);
   if (!old) co_return Result<void>();
   auto displaced = *old;

@@ -33,7 +33,7 @@ struct ScanProgress {
   ScanCache::Changes results = {};     ///< for the cache, once the references and the file list are durable
   PathSet unsettled = {};              ///< directories with files that are still being written
   PathSet skipped = {};                ///< changed files that this scan does not read
-  PathSet listed = {};                 ///< the paths that have got other audio than they had
+  PathSet untagged = {};               ///< the files that were refused for missing tags
   std::vector<SeenFile> refused = {};  ///< audio files that were not filed, and wait for list_plain_files()
   /// Superseded at the end of the scan: the file may reappear under another name, and the hold on its good
   /// version could not be recreated.

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -67,6 +69,22 @@ std::optional<SuccessorRank> rank_successor(const rules::ingest::KnownFiles& kno
   return SuccessorRank(track, stem, audio, -gap, other.id);
 }
 
+using SongVisitor = std::function<void(const core::Song&)>;
+
+core::Task<core::Result<void>> visit_songs(const Context& context, std::set<core::SongId> ids,
+                                           const SongVisitor& visit) {
+  while (!ids.empty()) {
+    core::LookupRequest lookup;
+    while (!ids.empty() && lookup.songs.size() < core::kPageLimitMax)
+      lookup.songs.push_back(ids.extract(ids.begin()).value());
+    KADENZA_CO_TRY(const auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
+    for (const auto& song : found.songs) {
+      if (song) visit(*song);
+    }
+  }
+  co_return core::Result<void>();
+}
+
 struct BestSuccessor {
   std::optional<SuccessorRank> rank;
   std::optional<core::AlbumId> album;
@@ -126,6 +144,28 @@ core::Task<core::Result<Successors>> find_successors(const Context& context,
     const auto& album = old.albums[index++];
     if (album && 2 * songs > album->song_count) successors.albums.insert(albums);
   }
+  co_return successors;
+}
+
+core::Task<core::Result<std::multimap<core::SongId, core::SongId>>> successors_among(
+    const Context& context, const rules::ingest::KnownFiles& known, std::set<core::SongId> leaving,
+    std::set<core::SongId> candidates) {
+  std::multimap<core::SongId, core::SongId> successors;
+  if (candidates.empty()) co_return successors;
+  std::multimap<std::string, std::shared_ptr<const core::Song>> by_key;
+  const SongVisitor index = [&by_key](const core::Song& song) {
+    const auto shared = std::make_shared<const core::Song>(song);
+    for (const std::string& key : succession_keys(song)) by_key.emplace(key, shared);
+  };
+  const SongVisitor match = [&](const core::Song& other) {
+    for (const std::string& key : succession_keys(other)) {
+      for (auto [at, end] = by_key.equal_range(key); at != end; ++at) {
+        if (rank_successor(known, *at->second, other)) successors.emplace(at->second->id, other.id);
+      }
+    }
+  };
+  KADENZA_CO_TRY_VOID(co_await visit_songs(context, std::move(leaving), index));
+  KADENZA_CO_TRY_VOID(co_await visit_songs(context, std::move(candidates), match));
   co_return successors;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "core/ids.hpp"
@@ -24,5 +25,10 @@ struct Successors {
 core::Task<core::Result<Successors>> find_successors(const Context& context,
                                                      const rules::ingest::KnownFiles& known,
                                                      const std::vector<core::Song>& leaving);
+
+/// Every successor, by the same rule, that each of the `leaving` songs has among the `candidates`.
+core::Task<core::Result<std::multimap<core::SongId, core::SongId>>> successors_among(
+    const Context& context, const rules::ingest::KnownFiles& known, std::set<core::SongId> leaving,
+    std::set<core::SongId> candidates);
 
 }  // namespace kadenza::services::folders

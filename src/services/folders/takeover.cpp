@@ -12,6 +12,7 @@
 #include "core/holds.hpp"
 #include "core/shell_word.hpp"
 #include "services/file_lists/shards.hpp"
+#include "services/folders/owners.hpp"
 #include "services/folders/scan_progress.hpp"
 #include "services/folders/skipped_files.hpp"
 
@@ -39,17 +40,32 @@ Result<std::map<std::string, ScannedFile>> scanned_files(ScanCache& cache) {
   return scanned;
 }
 
-/// Applies the takeovers that the index of the folder's list records.
-file_lists::ListedFolder after_takeovers(file_lists::ListedFolder folder, const listeners::Document& index) {
+/// The folder as each of its recorded readers had it, by epoch.
+std::map<std::uint64_t, file_lists::ListedFolder> readers_in(const std::string& id,
+                                                             const listeners::Document& index) {
+  std::map<std::uint64_t, file_lists::ListedFolder> readers;
   for (const auto& [key, field] : index.fields.entries()) {
     if (!key.starts_with(kReaderField) || !field.value) continue;
     const auto epoch = file_lists::leading_number(key.substr(kReaderField.size()));
-    if (epoch <= folder.epoch) continue;
+    file_lists::ListedFolder& folder = readers[epoch];
+    folder.id = id;
     folder.epoch = epoch;
+    std::string node;
     std::istringstream parts(*field.value);
-    for (std::string* part : {&folder.node, &folder.owner, &folder.root}) std::getline(parts, *part, '\0');
+    for (std::string* part : {&folder.node, &folder.owner, &folder.root, &node})
+      std::getline(parts, *part, '\0');
+    folder.node_id = core::NodeId::parse(node);
   }
-  return folder;
+  return readers;
+}
+
+Task<Result<void>> record_reader(const Context& context, const file_lists::ListedFolder& reader) {
+  file_lists::Fields record;
+  record.emplace(std::string(kReaderField) + std::to_string(reader.epoch),
+                 reader.node + '\0' + reader.owner + '\0' + reader.root + '\0' +
+                     (reader.node_id ? reader.node_id->text() : ""));
+  return file_lists::write_fields(context.documents, file_lists::index_name(reader.id), std::move(record),
+                                  context.deadline());
 }
 
 struct KnownReader {
@@ -80,10 +96,8 @@ Task<Result<KnownReader>> look_up_reader(const Context& context, file_lists::Lis
   co_return known;
 }
 
-/// A name that no member has may be this node's former one.
-bool is_other_member(const Context& context, const std::string& node) {
-  const auto has_name = [&node](const auto& member) { return member.second == node; };
-  return node != context.node && std::ranges::any_of(context.members(), has_name);
+bool is_other_member(const Context& context, const file_lists::ListedFolder& folder) {
+  return Owners(context).node_of(folder) == library::FolderNode::kOtherMember;
 }
 
 std::unexpected<core::Error> no_majority() {
@@ -102,23 +116,64 @@ Task<Result<file_lists::ListedFolder>> latest_reader(const Context& context, fil
   const std::string name = file_lists::index_name(own.id);
   KADENZA_CO_TRY(const auto index, co_await context.documents.read(name, deadline));
   const auto own_key = std::string(kReaderField) + std::to_string(own.epoch);
-  if (own.epoch > 0 && !index.document.fields.entries().contains(own_key)) {
-    file_lists::Fields record;
-    record.emplace(own_key, own.node + '\0' + own.owner + '\0' + own.root);
-    KADENZA_CO_TRY_VOID(
-        co_await file_lists::write_fields(context.documents, name, std::move(record), context.deadline()));
-  }
+  if (own.epoch > 0 && !index.document.fields.entries().contains(own_key))
+    KADENZA_CO_TRY_VOID(co_await record_reader(context, own));
   co_return after_takeovers(std::move(own), index.document);
 }
 
-core::Error takeover_error(const FolderSettings& own, const std::string& node) {
+file_lists::ListedFolder after_takeovers(file_lists::ListedFolder folder, const listeners::Document& index) {
+  const auto readers = readers_in(folder.id, index);
+  if (!readers.empty() && readers.rbegin()->first > folder.epoch) folder = readers.rbegin()->second;
+  return folder;
+}
+
+Task<Result<void>> note_former_reader(const Context& context, SharedFileList& list,
+                                      file_lists::ListedFolder former) {
+  if (!is_other_member(context, former)) co_return Result<void>();
+  former.node_id = Owners(context).member_of(former);
+  for (const auto& [key, file] : list->known().files()) {
+    if (file.reader != 0) continue;
+    auto marked = file;
+    marked.reader = reader_key(former.node_id);
+    list->put(key, std::move(marked));
+  }
+  KADENZA_CO_TRY_VOID(co_await list.save());
+  co_return co_await record_reader(context, former);
+}
+
+Task<Result<void>> hand_back(const Context& context, file_lists::ListedFolder folder, core::NodeId to) {
+  KADENZA_CO_TRY(const auto index,
+                 co_await context.documents.read(file_lists::index_name(folder.id), context.deadline()));
+  const auto epoch = after_takeovers(folder, index.document).epoch + 1;
+  for (const auto& reader : readers_in(folder.id, index.document)) {
+    if (reader.second.node_id == to) folder = reader.second;
+  }
+  folder.node = context.members()[to];
+  folder.node_id = to;
+  folder.epoch = epoch;
+  KADENZA_CO_TRY_VOID(co_await record_reader(context, folder));
+  co_return co_await file_lists::list_folder(context.documents, std::move(folder), context.deadline());
+}
+
+core::Error takeover_error(const Context& context, const FolderSettings& own,
+                           const file_lists::ListedFolder& reader) {
+  const std::string& node = reader.node;
+  if (reader.node_id && reader.node_id == context.self) {
+    return {core::Errc::kConflict,
+            core::message(
+                "folder_read_elsewhere_returned",
+                "Another node took this folder over and then gave it up, so its backup may lack files. To "
+                "back it up again, run “kadenza folder add {} --id {}”.",
+                core::shell_word(own.path), own.id)};
+  }
   if (!own.configured) {
-    return {
-        core::Errc::kConflict,
-        core::message("folder_read_elsewhere",
-                      "The node {} has taken this folder over. Run “kadenza folder remove {}” here. To take "
-                      "it back, copy that node's changes to this disk and add it again with --id.",
-                      node, own.id)};
+    return {core::Errc::kConflict,
+            core::message(
+                "folder_read_elsewhere",
+                "The node {} has taken this folder over, so this disk is no longer backed up. If the folder "
+                "has moved there, run “kadenza folder remove {}” here. Otherwise take it back with “kadenza "
+                "folder add {} --id {}”.",
+                node, own.id, core::shell_word(own.path), own.id)};
   }
   return {core::Errc::kConflict,
           core::message("folder_read_elsewhere_configured",
@@ -127,14 +182,14 @@ core::Error takeover_error(const FolderSettings& own, const std::string& node) {
                         node, core::shell_word(own.path), own.id)};
 }
 
-Task<Result<std::optional<std::string>>> taken_over_by(const FolderState& folder, Confirmation needed) {
+Task<Result<std::optional<file_lists::ListedFolder>>> taken_over_by(const FolderState& folder,
+                                                                    Confirmation needed) {
   const Context& context = folder.context;
   file_lists::ListedFolder own;
   own.id = folder.settings.id;
   KADENZA_CO_TRY(const auto known, co_await look_up_reader(context, std::move(own)));
-  const std::string& node = known.folder.node;
-  const bool is_other = is_other_member(context, node);
-  if (known.is_listed && (is_other || known.folder.epoch > folder.settings.epoch)) co_return node;
+  const bool is_other = is_other_member(context, known.folder);
+  if (known.is_listed && (is_other || known.folder.epoch > folder.settings.epoch)) co_return known.folder;
   if (needed == Confirmation::kMajority && !known.has_majority) co_return no_majority();
   if (!known.has_quorum) co_return listeners::unproven();
   co_return std::nullopt;
@@ -143,7 +198,7 @@ Task<Result<std::optional<std::string>>> taken_over_by(const FolderState& folder
 Task<Result<file_lists::ListedFolder>> confirmed_reader(const Context& context,
                                                         file_lists::ListedFolder listed) {
   KADENZA_CO_TRY(const auto known, co_await look_up_reader(context, std::move(listed)));
-  if (!known.has_majority && !is_other_member(context, known.folder.node)) co_return no_majority();
+  if (!known.has_majority && !is_other_member(context, known.folder)) co_return no_majority();
   co_return known.folder;
 }
 

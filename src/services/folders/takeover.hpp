@@ -18,16 +18,29 @@ core::Task<core::Result<file_lists::ListedFolder>> latest_reader(const Context& 
                                                                  file_lists::ListedFolder own,
                                                                  core::Deadline deadline);
 
-/// kConflict, with the ways to give the folder up or take it back from `node`.
-core::Error takeover_error(const FolderSettings& own, const std::string& node);
+/// kConflict, with the ways to give the folder up or take it back from `reader`.
+core::Error takeover_error(const Context& context, const FolderSettings& own,
+                           const file_lists::ListedFolder& reader);
+
+/// Applies the takeovers that the index of the folder's list records. Pure.
+file_lists::ListedFolder after_takeovers(file_lists::ListedFolder folder, const listeners::Document& index);
+
+/// Call it before taking a folder over. If `former` is another member, this records it, also as the reader of
+/// the entries that name none.
+core::Task<core::Result<void>> note_former_reader(const Context& context, SharedFileList& list,
+                                                  file_lists::ListedFolder former);
+
+/// Lists the folder for a former reader, which reads it again only when its operator says so.
+core::Task<core::Result<void>> hand_back(const Context& context, file_lists::ListedFolder folder,
+                                         core::NodeId to);
 
 /// How many nodes must answer to rule a takeover out. One node of a pair is a read quorum, but no majority.
 enum class Confirmation : std::uint8_t { kReadQuorum, kMajority };
 
 /// The node that now reads the folder, if it is another. For commands that delete without scanning first,
 /// since only a scan updates FolderState::taken_over. Fails if too few nodes answer.
-core::Task<core::Result<std::optional<std::string>>> taken_over_by(const FolderState& folder,
-                                                                   Confirmation needed);
+core::Task<core::Result<std::optional<file_lists::ListedFolder>>> taken_over_by(const FolderState& folder,
+                                                                                Confirmation needed);
 
 /// As latest_reader(), before the backup of a folder that this node does not read is given up. Names this
 /// node, or one that has left, only if a majority has answered.

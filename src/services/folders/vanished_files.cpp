@@ -15,10 +15,14 @@
 #include "rules/ingest/text.hpp"
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
+#include "services/folders/changes/audio_proof.hpp"
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/prune.hpp"
 #include "services/folders/song_uses.hpp"
+#include "services/folders/vanished/moves.hpp"
+#include "services/folders/vanished/upgrades.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -31,29 +35,50 @@ using rules::ingest::KnownFile;
 /// New audio files are strays if at least this many have gone for each.
 constexpr std::size_t kGonePerStray = 3;
 
-/// Where a deleted file has moved: a present file with the same bytes, or with the same audio if it appeared
-/// in the scan in which this one vanished. Any other file is independent, and the deleted one keeps its
-/// backup.
-std::optional<std::string> moved_to(const ScanProgress& scan, const std::string& path, const KnownFile& file,
-                                    bool just_now) {
-  const auto& known = scan.folder.list->known();
-  const auto held = held_file(file);
-  const auto has_its_audio = [&file](const KnownFile& other) {
-    return std::ranges::all_of(file.songs, [&other](const core::FileIdentity& was) {
-      return std::ranges::find(other.songs, was.stream, &core::FileIdentity::stream) != other.songs.end();
+/// Whether a present file has the songs of a displaced entry, which is then needless.
+bool has_new_path(const rules::ingest::KnownFiles& known, const KnownFile& displaced) {
+  if (displaced.songs.empty()) return false;
+  return std::ranges::any_of(known.paths_of(displaced.songs.front().song), [&](const std::string& path) {
+    const KnownFile& other = *known.find(path);
+    return !other.deleted && std::ranges::all_of(displaced.songs, [&other](const core::FileIdentity& was) {
+      return std::ranges::count(other.songs, was.stream, &core::FileIdentity::stream) > 0;
     });
-  };
-  const auto key = file.songs.empty() ? core::SongId{file.hash.bytes} : file.songs.front().song;
-  for (const std::string& candidate : known.paths_of(key)) {
-    const auto& other = *known.find(candidate);
-    if (other.deleted || !has_its_audio(other)) continue;
-    // Under a name such as “.bak”, an overwrite would release it.
-    if (is_recording(path, file) && !is_recording(candidate, other)) continue;
-    const auto theirs = held_file(other);
-    const bool retagged = just_now && scan.listed.contains(candidate);
-    if (!held || is_displaced(path) || retagged || (theirs && theirs->audio == held->audio)) return candidate;
+  });
+}
+
+/// A target that was retagged while its source still existed has become another song. The source's song then
+/// gets a displaced entry, whose key is added to `orphans`.
+Task<Result<void>> apply_move(ScanProgress& scan, Move move, PathSet& orphans) {
+  FolderState& folder = scan.folder;
+  const auto& known = folder.list->known();
+  if (known.find(move.from) == nullptr) co_return Result<void>();
+  const file_lists::Version source{move.from, *known.find(move.from)};
+  bool proved = !held_file(source.file);
+  if (!proved) proved = co_await prove_same_audio(folder, move.to, source.file);
+  if (!proved || known.find(move.to) == nullptr) co_return Result<void>();
+  KnownFile target = *known.find(move.to);
+  target.first_seen = std::min(target.arrival(), source.file.arrival());
+  const bool has_songs = !target.songs.empty();
+  folder.list->put(move.to, std::move(target));
+  folder.list.erase(move.from, scan.time);
+  scan.moved[move.from] = move.to;
+  const auto& songs = source.file.songs;
+  if (!songs.empty() && std::ranges::all_of(known.paths_of(songs.front().song), is_original)) {
+    const auto key = displaced_key(move.from, songs.front().song);
+    folder.list->put(key, source.file);
+    if (has_songs) orphans.insert(key);
   }
-  return std::nullopt;
+  co_return co_await supersede(folder, source, move.to);
+}
+
+/// Removes the songs of these displaced entries, whose audio other songs of the folder have.
+Task<Result<Pruned>> remove_orphans(ScanProgress& scan, PathSet keys) {
+  const Context& context = scan.folder.context;
+  PruneRequest request{.folder = scan.folder.settings.id, .owner = scan.owner, .with_copies = true};
+  request.only = std::move(keys);
+  std::set<std::string> itself{request.folder};
+  KADENZA_CO_TRY(request.in_other_folders, co_await songs_of_folders(context, std::move(itself), true));
+  co_return co_await prune_list(context, scan.folder.list, std::move(request));
 }
 
 /// Has the next scan read the other files of a song whose file is gone, so that one of them can take over.
@@ -115,19 +140,23 @@ Task<Result<void>> forget_vanished(ScanProgress& scan) {
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(vanished.size(), std::move(forget)));
   for (const core::FileIdentity& song : songs) KADENZA_CO_TRY_VOID(co_await promote_other_rips(scan, song));
 
-  std::vector<file_lists::Version> deleted;
-  for (const auto& [path, file] : known.files()) {
-    if (file.deleted && !is_original(path)) deleted.push_back({path, file});
+  KADENZA_CO_TRY_VOID(co_await note_upgrades(folder, scan.time));
+  PathSet orphans;
+  const auto moves = find_moves(known, scan.time);
+  for (const Move& move : moves) KADENZA_CO_TRY_VOID(co_await apply_move(scan, move, orphans));
+  std::vector<std::string> needless;
+  for (const auto& [key, file] : known.files()) {
+    if (!has_hold(key) && has_new_path(known, file)) needless.push_back(key);
   }
-  for (const auto& entry : deleted) {
-    const bool just_now = std::ranges::binary_search(vanished, entry.path);
-    const auto successor = moved_to(scan, entry.path, entry.file, just_now);
-    if (!successor && just_now && has_audio_name(entry.path)) ++folder.counts.deleted;
-    if (!successor) continue;
-    folder.list.erase(entry.path, scan.time);
-    if (is_displaced(entry.path)) continue;
-    scan.moved[entry.path] = *successor;
-    KADENZA_CO_TRY_VOID(co_await supersede(folder, entry, *successor));
+  for (const std::string& key : needless) folder.list.erase(key, scan.time);
+  for (const std::string& path : vanished) {
+    if (known.find(path) != nullptr && has_audio_name(path)) ++folder.counts.deleted;
+  }
+  if (!orphans.empty()) {
+    const auto removed = co_await remove_orphans(scan, std::move(orphans));
+    if (!removed)
+      core::log::info("{}: the former songs of moved files stay until the next prune: {}",
+                      folder.settings.path, removed.error().detail);
   }
   const auto followed = co_await follow_copies(folder.context, folder.list, std::move(vanished));
   if (!followed)

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "rules/ingest/text.hpp"
 #include "services/folders/file_reader.hpp"
 
 namespace kadenza::services::folders {
@@ -25,17 +26,23 @@ void append_name(std::string& names, const std::string& name) {
   names += (names.empty() ? "" : ", ") + name;
 }
 
-std::string first_paths(const FolderCoverage::Named& named) {
+std::string first_paths(const std::vector<std::string>& all) {
   constexpr std::size_t kShown = 3;
   std::string paths;
-  for (std::size_t i = 0; i < std::min(kShown, named.files.size()); ++i)
-    append_name(paths, display_path(named.files[i].path));
-  if (named.count > kShown) append_name(paths, "…");
+  for (std::size_t i = 0; i < std::min(kShown, all.size()); ++i) append_name(paths, display_path(all[i]));
+  if (all.size() > kShown) append_name(paths, "…");
   return paths;
 }
 
+std::string first_paths(const FolderCoverage::Named& named) {
+  std::vector<std::string> paths(named.files.size());
+  std::ranges::transform(named.files, paths.begin(), &FolderCoverage::File::path);
+  return first_paths(paths);
+}
+
 /// Why the work that is left will not be done.
-std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const FolderCoverage& coverage) {
+std::optional<Verdict::Cause> obstacle_to_copying(const FolderSettings& settings,
+                                                  const FolderCoverage& coverage) {
   std::string online, offline;
   for (const core::NodeHealth& node : coverage.nodes) {
     const bool works = node.counted && node.disk && node.disk->state != core::DiskState::kReadOnly;
@@ -65,7 +72,7 @@ std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const F
                       "The rest of the backup needs {} MB, and {} MB are free on {}. It fits if you give up "
                       "the earlier tags of retagged files: run “kadenza folder drop-old-tags {}”. To keep "
                       "them, free some space or raise --capacity there.",
-                      needed_mb, free_mb, online, id)};
+                      needed_mb, free_mb, online, settings.id)};
   }
   if (!fits) {
     auto advice =
@@ -74,12 +81,18 @@ std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const F
                       "raise --capacity there, or add a node. “kadenza trash empty” frees the old versions "
                       "that are no longer needed.",
                       needed_mb, free_mb, online);
-    if (coverage.deleted.count > 0) {
-      advice =
-          core::message("folder_backup_no_space_deleted",
-                        "{} The backup also keeps deleted files: {}. If you no longer want them, first run "
-                        "“kadenza folder prune {} --all”; --dry-run lists their songs.",
-                        advice, coverage.deleted.count, id);
+    if (const Prunable& place = coverage.prunable; place.is_safe) {
+      advice = core::message(
+          "folder_backup_no_space_deleted",
+          "{} The backup also keeps deleted files: {}. To give up some that have been replaced, first run "
+          "“kadenza folder prune {} --all”.",
+          advice, coverage.deleted.count, place_argument(settings, place.path));
+    } else if (place.bytes > 0) {
+      advice = core::message("folder_backup_no_space_last_copies",
+                             "{} The backup also keeps deleted files, which may exist nowhere else: {}. "
+                             "“kadenza folder prune {} --all --dry-run” "
+                             "shows the largest album among them. Without --dry-run, it gives that album up.",
+                             advice, coverage.deleted.count, place_argument(settings, place.path));
     }
     return Verdict::Cause{"no_space", std::move(advice)};
   }
@@ -92,35 +105,59 @@ std::optional<Verdict::Cause> obstacle_to_copying(const std::string& id, const F
                     coverage.unchanged_for / std::chrono::minutes(1), online)};
 }
 
-/// Deleting an album now and then is ordinary. Many are 100 files in a day, or 10 if that is a tenth of all.
-bool have_many_vanished(const FolderCoverage& coverage) {
-  constexpr std::uint64_t kFew = 10, kMany = 100, kShare = 10;
-  std::uint64_t files = 0;
-  for (const auto& counted : coverage.counts) files += counted.files;
-  return coverage.deleted_in_a_day >= std::clamp(files / kShare, kFew, kMany);
-}
-
 std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const FolderCoverage& coverage) {
   std::vector<Verdict::Cause> notices;
-  if (coverage.changed.count > 0) {
+  if (coverage.altered.count > 0) {
     notices.push_back(
         {"changed", core::message("folder_notice_changed",
                                   "Files whose audio has changed: {} ({}). The backup keeps {} MB of their "
                                   "earlier versions. Listen to each: “kadenza folder repair FILE” undoes the "
                                   "change, and “kadenza folder accept PATH” gives up the earlier audio.",
-                                  coverage.changed.count, first_paths(coverage.changed),
+                                  coverage.altered.count, first_paths(coverage.altered),
                                   (coverage.original_bytes + kMegabyte - 1) / kMegabyte)});
   }
-  if (have_many_vanished(coverage)) {
+  if (coverage.stripped.count > 0) {
+    const auto& first = coverage.stripped.files.front().path;
+    const std::string directory(rules::ingest::folder_of(first));
+    notices.push_back(
+        {"tags_removed", core::message("folder_notice_tags_removed",
+                                       "Files that have lost all their tags: {} ({}). The backup keeps the "
+                                       "tagged versions until you tag the files again or accept them. "
+                                       "“kadenza folder repair --changed {}” writes those of one album back.",
+                                       coverage.stripped.count, first_paths(coverage.stripped),
+                                       place_argument(settings, directory.empty() ? first : directory))});
+  }
+  if (const Vanished& vanished = coverage.vanished; vanished.files > 0) {
     notices.push_back(
         {"vanished",
          core::message("folder_notice_vanished",
                        "Files that have vanished from the folder: {} (the latest: {}). “kadenza folder "
-                       "restore {}” writes back those that have a backup. "
-                       "If you meant to delete every one, “kadenza folder prune {} --all” ends their backup; "
-                       "add --dry-run to see the list first.",
-                       coverage.deleted.count, first_paths(coverage.deleted), settings.id, settings.id)});
+                       "restore {}” writes back those that have a backup, and “kadenza folder status --files "
+                       "{}” lists them. "
+                       "If you meant to delete them, you need not do anything.",
+                       vanished.files, first_paths(vanished.albums),
+                       place_argument(settings, vanished.directory), settings.id)});
   }
+  if (coverage.ignored.count > 0) {
+    notices.push_back(
+        {"ignored", core::message("folder_notice_ignored",
+                                  "Audio files that are not backed up, because a .ndignore, .kadenzaignore "
+                                  "or CACHEDIR.TAG file leaves them out: {} ({}). To include "
+                                  "them, delete that file or their line in it. In a directory whose name "
+                                  "begins with a dot, they are then backed up but not listed.",
+                                  coverage.ignored.count, first_paths(coverage.ignored))});
+  }
+  if (!coverage.same_disk.empty()) {
+    notices.push_back(
+        {"same_disk", core::message("folder_notice_same_disk",
+                                    "The node {} keeps the backup on the same disk as the folder, so one "
+                                    "failure would destroy both. "
+                                    "Give it another disk with --audio, or add a node on another machine.",
+                                    coverage.same_disk)});
+  }
+  if (const auto& forgotten = coverage.events.forgotten) notices.push_back({"forgotten", *forgotten});
+  if (const auto& silent = coverage.events.lost_notifications)
+    notices.push_back({"no_notifications", *silent});
   if (coverage.old_tags.dropping) {
     notices.push_back({"dropping_old_tags",
                        core::message("folder_notice_old_tags",
@@ -158,10 +195,16 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
     return verdict;
   }
   verdict.notices = notices_of(progress.settings, *coverage);
+  if (const auto& taken = coverage->events.taken_over) {
+    // The list describes the other node's disk.
+    verdict.notices.clear();
+    if (progress.state == FolderProgress::State::kWaiting) causes.clear();
+    causes.push_back({"waiting", *taken});
+  }
   const bool has_work = coverage->files_left > 0 || coverage->retried > 0 || !coverage->list_backed_up;
   if (!coverage->backup_possible) {
     causes.push_back({"no_other_node", no_other_node()});
-  } else if (auto obstacle = has_work ? obstacle_to_copying(progress.settings.id, *coverage) : std::nullopt) {
+  } else if (auto obstacle = has_work ? obstacle_to_copying(progress.settings, *coverage) : std::nullopt) {
     causes.push_back(std::move(*obstacle));
   }
   verdict.copying = causes.empty();
@@ -190,10 +233,14 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
         {"damaged",
          core::message("folder_backup_damaged",
                        "Files that seem damaged: {} ({}). “kadenza folder repair” writes the good "
-                       "versions back; “kadenza folder accept PATH” keeps a change that you meant.",
+                       "versions back; “kadenza folder accept FILE” keeps a change that you meant.",
                        coverage->suspect.count, first_paths(coverage->suspect))});
   }
   return verdict;
+}
+
+std::string place_argument(const FolderSettings& folder, const std::string& path) {
+  return path.empty() ? folder.id : path_argument(folder.path + '/' + path);
 }
 
 }  // namespace kadenza::services::folders

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -32,5 +33,8 @@ struct Verdict {
 
 /// Pure.
 Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>& coverage);
+
+/// How advice names a relative path, or the whole folder if that is empty.
+std::string place_argument(const FolderSettings& folder, const std::string& path);
 
 }  // namespace kadenza::services::folders

@@ -11,6 +11,7 @@
 
 #include <sys/types.h>
 
+#include "core/disk_id.hpp"
 #include "core/file_system.hpp"
 #include "rules/ingest/ignore_rules.hpp"
 #include "rules/ingest/name_rules.hpp"
@@ -48,9 +49,8 @@ class Walker {
     }
     std::error_code unknown;
     real_root_ = std::filesystem::canonical(request_.root, unknown).string();
-    IgnoreRules rules;
-    for (const std::string& pattern : request_.exclude) rules = rules.with_exclusion(pattern);
-    pending_.push_back({"", rules, false, 0, real_root_});
+    for (const std::string& pattern : request_.exclude) excluded_ = excluded_.with_exclusion(pattern);
+    pending_.push_back({"", excluded_, false, 0, real_root_});
     while (!pending_.empty()) {
       const Directory next = std::move(pending_.back());
       pending_.pop_back();
@@ -173,6 +173,7 @@ class Walker {
     }
     if (reader.error() != 0) return skip(directory.path, read_failure(whole, reader.error()));
     const FileStatus& status = reader.status();
+    if (directory.path.empty()) walk_.disk = core::disk_id(status.device);
     // Links to the folder's own directories are not followed, so only others can be reached twice.
     if (!is_below(directory.real, real_root_) && !entered_.insert(directory.real).second) return {};
     if (status.device != directory.parent_device) note_file_system(directory, status.device);
@@ -206,14 +207,17 @@ class Walker {
     const auto rules = rules_in(directory, entries);
     if (!rules) return skip(directory.path, rules.error().detail);
     if (rules->ignores_everything()) {
+      note_ignored(directory.path, true);
       walk_.has_audio = true;
       std::erase_if(entries, [this](const DirectoryEntry& entry) {
         return !request_.hidden || !is_ignore_file(entry.name);
       });
     }
     if (!directory.path.empty() &&
-        std::ranges::binary_search(entries, kCacheTagName, std::less<>(), &DirectoryEntry::name))
+        std::ranges::binary_search(entries, kCacheTagName, std::less<>(), &DirectoryEntry::name)) {
+      note_ignored(directory.path, true);
       entries.clear();
+    }
     const bool mount = !directory.path.empty() && !entries.empty() &&
                        (directory.linked || status.device != directory.parent_device);
     if (!is_cached || cached->second != mount) walk_.structure.directories[directory.path] = mount;
@@ -249,6 +253,36 @@ class Walker {
            (!request_.erased_hashes.empty() && request_.erased_hashes.contains(erased_path_hash(path)));
   }
 
+  /// Follows no link, and stops after so many entries: the directory may have been ignored for its size.
+  std::uint64_t count_audio(const std::string& directory) {
+    constexpr std::size_t kEntriesMax = 20'000;
+    std::uint64_t count = 0;
+    std::vector pending{absolute(directory)};
+    for (std::size_t seen = 0; !pending.empty() && seen < kEntriesMax;) {
+      const std::string next = std::move(pending.back());
+      pending.pop_back();
+      if (hung_.contains(next)) continue;
+      watchdog_.enter(next);
+      DirectoryReader reader(next);
+      for (auto entry = reader.next(); entry && ++seen < kEntriesMax; entry = reader.next()) {
+        watchdog_.note_progress();
+        if (entry->type != FileStatus::Type::kDirectory) {
+          count += has_audio_name(entry->name) ? 1 : 0;
+        } else if (!stays_on_host(entry->name, true)) {
+          pending.push_back(next + '/' + entry->name);
+        }
+      }
+    }
+    return count;
+  }
+
+  void note_ignored(const std::string& path, bool is_directory) {
+    if (!is_within(path, walk_.scope)) return;
+    auto& count = walk_.ignored[path];
+    if (is_erased(path) || (!path.empty() && excluded_.ignores(path, is_directory))) return;
+    count = is_directory ? count_audio(path) : has_audio_name(path) ? 1 : 0;
+  }
+
   bool is_private(const std::string& real_path) const {
     return std::ranges::any_of(request_.private_directories,
                                [&](const std::string& directory) { return is_below(real_path, directory); });
@@ -272,6 +306,7 @@ class Walker {
     const bool is_rule = !is_directory && is_ignore_file(entry.name);
     if ((!is_rule && parent.rules.ignores(path, is_directory)) || is_erased(path)) {
       walk_.has_audio = walk_.has_audio || (is_directory && !hidden) || kind == FileKind::kAudio;
+      note_ignored(path, is_directory);
       return;
     }
     if (!readable) {
@@ -326,6 +361,7 @@ class Walker {
   const std::set<std::string>& hung_;
   Walk walk_;
   std::string real_root_;
+  IgnoreRules excluded_;
   PathSet on_the_way_;  ///< directories above the scope
   std::vector<Directory> pending_;
   std::set<std::string> entered_;  ///< real paths outside the folder

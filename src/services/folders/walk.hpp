@@ -57,6 +57,10 @@ struct Walk {
   PathSet remote;             ///< where network file systems begin
   bool unwatched = false;     ///< some part may change, or come back, without an inotify event
   std::vector<core::Message> warnings;
+  /// The files and directories within the scope that a rule leaves out. For those of an ignore file or a
+  /// cache tag, which another program may have written, with the number of audio files; otherwise with zero.
+  std::map<std::string, std::uint64_t, std::less<>> ignored;
+  std::string disk;        ///< the core::disk_id() of the root
   bool has_audio = false;  ///< among the visited files, or hidden by an exclusion
 
   /// Keeps only the first few.

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -26,6 +27,7 @@ struct NodeInventory {
   Inventory copies;
   Inventory by_reference = {};  ///< those of `copies` that are only files in a library folder
   Inventory offline = {};       ///< those of `by_reference` that cannot be read now
+  std::string disk_id = {};     ///< of its audio, as core::disk_id(); empty if unknown
 };
 using ListNodes = std::function<core::Task<std::vector<NodeInventory>>()>;
 

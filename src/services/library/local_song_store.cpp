@@ -189,6 +189,7 @@ void LocalSongStore::note_rotten(const core::SongId& id) {
 
 void LocalSongStore::note_corrupt_audio(const core::SongId& id) {
   corruption_seen_ = true;
+  last_corruption_ = library_.options.clock->wall_now();
   const std::lock_guard lock(mutex_);
   corrupt_.insert(id);
 }

@@ -59,6 +59,8 @@ class LocalSongStore final : public SongStore {
   void note_corrupt_audio(const core::SongId& id);
   /// Whether that has happened since the last call.
   bool take_corruption_seen() { return corruption_seen_.exchange(false); }
+  /// When it last happened; zero if not since the start.
+  core::WallTime last_corruption() const { return last_corruption_; }
   void note_healed(const core::SongId& id);
   void note_disk_changed();
   void note_referenced(const core::Song& song);
@@ -73,6 +75,7 @@ class LocalSongStore final : public SongStore {
 
   LocalLibrary::Parts& library_;
   std::atomic<bool> corruption_seen_ = false;
+  std::atomic<core::WallTime> last_corruption_{};
   std::mutex mutex_;  // guards the two below, also while the watcher is called
   Watcher watcher_;
   std::set<core::SongId> corrupt_;  ///< found since the start, and not stored again

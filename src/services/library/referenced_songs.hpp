@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -85,6 +86,7 @@ struct Backup {
   std::uint32_t copies_wanted = 0;      ///< on other nodes; 0 on a lone node
   std::uint64_t bytes_left = 0;         ///< of the exact songs that have no copy on another node yet
   bool complete = true;                 ///< false: a storing node did not answer, so there may be more copies
+  std::map<core::NodeId, std::string> disks;  ///< the core::disk_id() of the audio of `nodes`
 };
 
 struct Released {
@@ -156,6 +158,10 @@ class ReferencedSongs {
   /// a whole folder, and not more than every few seconds.
   virtual core::Task<core::Result<Backup>> backup(std::vector<FileSong> songs, std::string folder = {},
                                                   std::vector<FileSong> files = {}) = 0;
+  /// Has another node read its whole copy of the folder's file, and repair it if it is corrupt. False unless
+  /// one confirms it.
+  virtual core::Task<bool> verify_backup(std::string folder, FileSong file, core::Deadline deadline) = 0;
+
   /// Deletes this node's stored copies of songs that it also has in a folder, after verifying each file.
   /// With `dry_run` it only counts them.
   virtual core::Task<core::Result<Released>> release_duplicates(std::vector<FileSong> songs,

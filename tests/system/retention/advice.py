@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A user who runs whatever command a message advises. Only accepting and repairing give a recording up."""
 import re
+import shlex
 
 from retention import backup_steps, retag_steps, steps
 from retention.steps import pick, step
@@ -28,7 +29,7 @@ def run_as_printed(run, node, words):
 def follow(run, random, node, advice):
     """Returns what the command prints. The model has to be told of those that write files or end a backup."""
     overwritten = [path for _, path in backup_steps.overwritten_paths(run, {node} & {*backup_steps.online_nodes(run)})]
-    match words := advice.split():
+    match words := shlex.split(advice):
         case ["trash", "empty"]:
             return steps.empty_all(run, node)
         case ["folder", "accept", *_]:
@@ -36,7 +37,7 @@ def follow(run, random, node, advice):
                 backup_steps.accept_within(run, node, pick(random, overwritten))
         case ["folder", "repair", *rest]:
             if overwritten:
-                place = pick(random, overwritten) if {"PATH", "FILE"} & set(rest) else ""
+                place = pick(random, overwritten) if any(not word.startswith("--") for word in rest) else ""
                 backup_steps.repair_within(run, node, place, *(word for word in rest if word.startswith("--")))
                 run.scan(node)
         case ["folder", "restore", *_]:
@@ -46,7 +47,8 @@ def follow(run, random, node, advice):
         case ["folder", "drop-old-tags", *_]:
             retag_steps.drop_while_full(run, random, node)
         case ["folder", "prune", _, "--all"]:
-            steps.prune_folder(run, node, True)  # as one who meant to delete the files that have vanished
+            run.model.prune(node.name)  # advised only for replaced files, when space is short
+            return run_as_printed(run, node, words)
         case ["folder", "remove", *_]:
             pass  # advised only for a folder that is gone for good, which is the step `forget`
         case _:

@@ -112,7 +112,9 @@ def accept_within(run, node, place):
     suspects = {*folder.suspect, *folder.flagged}.intersection(within)
     for path in within:
         run.model.accept(node.name, path)
-    assert command(node, "folder", "accept", node.disk.root / place)["accepted"] >= len(suspects)
+    first = command(node, "folder", "accept", node.disk.root / place)
+    damaged = command(node, "folder", "accept", node.disk.root / place)["accepted"] if first.get("damaged_left") else 0
+    assert first["accepted"] + damaged >= len(suspects)
     run.scan(node)
     wait_for_none(lambda: [entry for path, entry in node.disk.status().items() if path in within
                            and path in folder.present and (entry.get("suspect") or entry.get("changed"))],

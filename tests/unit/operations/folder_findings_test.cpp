@@ -69,19 +69,10 @@ TEST_F(FolderProblems, ALoneNodeIsToldOnlyIfItHadABackup) {
   EXPECT_FALSE(finding(ProblemKind::kBackupStuck).is_problem());
 }
 
-TEST_F(FolderProblems, AFewDeletedAlbumsAreNoProblem) {
-  coverage_.counts[0].files = 50'000;
-  coverage_.deleted.count = 5000;
-  coverage_.deleted_in_a_day = 99;
-  EXPECT_FALSE(finding(ProblemKind::kFilesVanished).is_problem());
-  coverage_.deleted_in_a_day = 100;
-  EXPECT_TRUE(finding(ProblemKind::kFilesVanished).is_problem());
-}
-
 TEST_F(FolderProblems, NoBackupIsPromisedForFilesThatHaveNone) {
-  coverage_.deleted.count = coverage_.deleted_in_a_day = 200;
+  coverage_.deleted.count = coverage_.vanished.files = 200;
   EXPECT_FALSE(finding(ProblemKind::kFilesVanished).risk);
-  coverage_.counts[static_cast<std::size_t>(services::folders::Coverage::kMissing)].files = 200;
+  coverage_.vanished.without_backup = 200;
   EXPECT_EQ(finding(ProblemKind::kFilesVanished).risk.value_or("").id(), "risk_no_earlier_versions");
   EXPECT_EQ(finding(ProblemKind::kFilesVanished).command, "");
 }

@@ -1,6 +1,6 @@
 kadenza_test(folders_test SANITIZED
   SOURCES
-    folders/backup_test.cpp folders/changes_test.cpp folders/damage_test.cpp folders/holds_test.cpp folders/scan_test.cpp
+    folders/backup_test.cpp folders/changes_test.cpp folders/damage_test.cpp folders/habits_test.cpp folders/holds_test.cpp folders/scan_test.cpp
     file_lists/file_lists_test.cpp
     folder_trees/folder_trees_test.cpp
   LINK

@@ -37,8 +37,12 @@ export async function acceptChanges(id: string, files: AlbumFiles['files']): Pro
   type Accepted = ResponseOf<'/api/v1/folders/{id}/accept', 'post'>;
   let accepted = 0;
   for (let from = 0; from < files.length; from += acceptBatch) {
-    const paths_base32 = files.slice(from, from + acceptBatch).map((file) => file.path_base32);
-    accepted += (await request<Accepted>('POST', `/folders/${id}/accept`, { paths_base32 })).accepted;
+    const batch = files.slice(from, from + acceptBatch);
+    const shown = {
+      paths_base32: batch.map((file) => file.path_base32),
+      versions: batch.flatMap((file) => file.version ?? []),
+    };
+    accepted += (await request<Accepted>('POST', `/folders/${id}/accept`, shown)).accepted;
   }
   return accepted;
 }

@@ -29,7 +29,7 @@
     const text = t('files.accept.confirm', { n: files.length });
     confirmAction(t('files.accept_named', { name }), text, t('files.accept'), async () => {
       const accepted = await acceptChanges(id, files).finally(changes.load);
-      toast(t('files.accepted', { n: accepted }));
+      toast(accepted < files.length ? t('files.changed_again') : t('files.accepted', { n: accepted }));
       onchanged();
     });
   }

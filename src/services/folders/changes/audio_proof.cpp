@@ -86,4 +86,25 @@ void note_audio_check(FolderState& folder, const std::string& path, const core::
   folder.list->put(path, std::move(entry));
 }
 
+Task<bool> prove_same_audio(FolderState& folder, std::string key, const KnownFile& earlier) {
+  const KnownFile* entry = folder.list->known().find(key);
+  if (entry != nullptr && !has_audio_of(*entry, earlier) && state_same_audio(*entry, earlier) &&
+      !entry->deleted && !entry->suspect && entry->audio.state != AudioCheck::State::kCorrupt) {
+    const auto hash = entry->songs.front().file;
+    const auto check = co_await check_listed_audio(folder, key, hash, true);
+    if (check) note_audio_check(folder, key, hash, *check);
+    entry = folder.list->known().find(key);
+  }
+  co_return entry != nullptr&& has_audio_of(*entry, earlier);
+}
+
+bool is_stripped_of_tags(const KnownFile& later, const KnownFile& earlier) {
+  using enum KnownFile::Tagging;
+  if (later.tagging != kUntagged || earlier.songs.empty()) return false;
+  if (held_file(later).value_or(library::FileSong()).audio == earlier.songs.front().file) return false;
+  // An entry from before 0.8.0 may have had its names from its path.
+  return earlier.tagging == kTagged ||
+         (earlier.tagging == kUnknown && later.stamp.size <= earlier.stamp.size);
+}
+
 }  // namespace kadenza::services::folders

@@ -32,4 +32,11 @@ core::Task<core::Result<rules::ingest::AudioCheck>> check_listed_audio(FolderSta
 void note_audio_check(FolderState& folder, const std::string& path, const core::Digest& hash,
                       const rules::ingest::AudioCheck& check);
 
+/// As has_audio_of() for the entry at `key`, but decodes a present FLAC that only claims to have the audio.
+core::Task<bool> prove_same_audio(FolderState& folder, std::string key,
+                                  const rules::ingest::KnownFile& earlier);
+
+/// Whether `later` has lost all the names that `earlier` had, which is no ordinary retag.
+bool is_stripped_of_tags(const rules::ingest::KnownFile& later, const rules::ingest::KnownFile& earlier);
+
 }  // namespace kadenza::services::folders

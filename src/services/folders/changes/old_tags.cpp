@@ -21,6 +21,7 @@
 #include "core/replace_file.hpp"
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
+#include "services/folders/previews.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -103,7 +104,7 @@ Task<Result<void>> OldTags::set_consent(bool given) {
   co_return Result<void>();
 }
 
-Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey() {
+Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey(core::LossPreview* preview) {
   const auto began = context_.clock.now();
   std::vector<Retagged> trashed;
   std::map<core::SongId, core::SongId> retags;
@@ -115,7 +116,8 @@ Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey() {
       retags.emplace(row.id, *next);
       if (row.missing || core::is_expired(row)) return;
       if (!caught_up_ || core::release_of(row)->date <= *caught_up_)
-        trashed.push_back({row.id, *next, row.audio, row.size});
+        trashed.push_back(
+            {row.id, *next, row.audio, row.size, preview != nullptr ? core::release_of(row)->path : ""});
       stored.emplace(row.id, file);
     } else if (core::is_active_hold(row)) {
       active.emplace(row.id, files.size());
@@ -148,6 +150,8 @@ Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey() {
     // If that one is in the trash too, this one may be all that is left of the audio for its 30 days.
     if (!active.contains(latest)) return true;
     counted_.bytes += version.size;
+    if (preview != nullptr)
+      add_to_preview(*preview, core::Loss::kNone, version.path, {version.hold, version.file, version.size});
     const auto copies = backup.files[active.at(latest)].copies;
     if (!is_superseded && copies == 0) {
       awaits_replica_ = awaits_replica_ || !backup.complete;
@@ -217,6 +221,12 @@ Task<void> OldTags::describe(FolderCoverage& coverage) {
     coverage.old_tags = counted_;
   }
   coverage.old_tags.dropping = consent_;
+}
+
+Task<Result<core::LossPreview>> OldTags::preview() {
+  core::LossPreview versions;
+  KADENZA_CO_TRY_VOID(co_await survey(&versions));
+  co_return versions;
 }
 
 }  // namespace kadenza::services::folders

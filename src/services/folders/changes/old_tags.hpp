@@ -5,8 +5,10 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
+#include "core/loss_preview.hpp"
 #include "core/semaphore.hpp"
 #include "services/folders/folder_status.hpp"
 
@@ -28,19 +30,23 @@ class OldTags {
   core::Task<void> run(HasCaughtUp has_caught_up);
   /// Fills in FolderCoverage::old_tags. Counts their bytes only if the backup lacks space.
   core::Task<void> describe(FolderCoverage& coverage);
+  /// The versions that a consent would cover now.
+  core::Task<core::Result<core::LossPreview>> preview();
 
  private:
   struct Retagged {
     core::SongId hold, successor;
     core::Digest file;
     std::uint64_t size = 0;
+    std::string path = {};  ///< only for a preview
   };
 
   std::filesystem::path marker() const;
   core::Task<void> load();
   core::Task<void> note_caught_up(std::uint64_t request);
   /// Updates `counted_`, and returns the versions of which a later retag is on the other nodes.
-  core::Task<core::Result<std::vector<Retagged>>> survey();
+  /// `preview` also gets those that still wait for that.
+  core::Task<core::Result<std::vector<Retagged>>> survey(core::LossPreview* preview = nullptr);
   /// Returns how many have expired. Fails if a replica is offline.
   core::Task<core::Result<std::uint64_t>> expire(std::vector<Retagged> versions);
 

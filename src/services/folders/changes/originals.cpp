@@ -21,6 +21,7 @@
 #include "services/folders/disc_images.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/owners.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -46,7 +47,10 @@ Task<Result<void>> release_version(FolderState& folder, const Version& old, libr
   const KnownFile* entry = known.find(successor);
   if (const auto next = entry != nullptr ? held_file(*entry) : std::nullopt)
     release.successor = hold_id(folder, *next);
-  co_return co_await folder.context.referenced_songs.release(folder.settings.id, file, std::move(release));
+  release.folder_node = Owners(folder.context).other_owner(old.file);
+  const bool own = !release.folder_node;
+  co_return co_await folder.context.referenced_songs.release(folder.settings.id, file, std::move(release),
+                                                             own);
 }
 
 /// The release comes first: after a crash between the two, the review drops the entry.
@@ -69,32 +73,29 @@ std::vector<Version> all_originals(const rules::ingest::KnownFiles& known) {
   return originals;
 }
 
-/// The first of `keys` whose entry has the audio of `file`. Decodes a FLAC that only claims to.
+/// The first of `keys` whose entry has the audio of `file`, and tags if that had any.
 Task<std::optional<std::string>> first_with_audio(FolderState& folder, std::vector<std::string> keys,
                                                   const KnownFile& file) {
   for (const std::string& key : keys) {
     const KnownFile* entry = folder.list->known().find(key);
-    if (entry == nullptr) continue;
-    if (!has_audio_of(*entry, file) && state_same_audio(*entry, file) && !entry->deleted && !entry->suspect &&
-        entry->audio.state != rules::ingest::AudioCheck::State::kCorrupt) {
-      const auto hash = entry->songs.front().file;
-      const auto check = co_await check_listed_audio(folder, key, hash, true);
-      if (check) note_audio_check(folder, key, hash, *check);
-      entry = folder.list->known().find(key);
-    }
-    if (entry != nullptr && has_audio_of(*entry, file)) co_return key;
+    if (entry == nullptr || is_stripped_of_tags(*entry, file)) continue;
+    const bool proved = co_await prove_same_audio(folder, key, file);
+    if (proved) co_return key;
   }
   co_return std::nullopt;
 }
 
-/// The entries that may make an original needless: its path, present files elsewhere, and later originals of
-/// its path. Another path's deleted file or original does not count, since its owner may give it up alone.
+/// The entries that may make an original needless: its path, later originals of that, and the file that it
+/// has moved to. An older duplicate does not count, since its owner may give it up in the belief that it is
+/// one.
 std::vector<std::string> possible_copies(const rules::ingest::KnownFiles& known, const Version& original) {
   const std::string path(path_of_key(original.path));
   std::vector keys{path};
   const auto add_present = [&](const std::vector<std::string>& others) {
     for (const std::string& other : others) {
-      if (!known.find(other)->deleted && is_recording(other, *known.find(other))) keys.push_back(other);
+      const KnownFile& copy = *known.find(other);
+      if (!copy.deleted && is_recording(other, copy) && copy.arrival() >= original.file.until)
+        keys.push_back(other);
     }
   };
   if (!original.file.songs.empty()) add_present(known.paths_with(original.file.songs.front().stream));
@@ -229,6 +230,7 @@ Task<Result<void>> supersede(FolderState& folder, Version old, std::string succe
 
   old.file.deleted = true;
   old.file.suspect.reset();
+  old.file.replaced_by = {};
   old.file.gap = KnownFile::Gap::kNone;
   folder.list->put(original_key(old.path, hold_id(folder, *held)), std::move(old.file));
   co_return co_await folder.context.referenced_songs.keep(folder.settings.id, *held);
@@ -262,7 +264,7 @@ Task<Result<void>> settle_originals(FolderState& folder, std::map<std::string, s
       KADENZA_CO_TRY_VOID(co_await end_original(folder, original, *copy, Proof::kSameAudio));
     } else if (original.file.until == now) {
       ++folder.counts.changed;
-      core::log::info("the audio of {} has changed",
+      core::log::info("the audio of {} has changed, or its tags were removed",
                       display_path(folder.absolute(std::string(path_of_key(original.path)))));
     }
   }

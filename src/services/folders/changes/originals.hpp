@@ -13,10 +13,10 @@
 /// Decides what becomes of an overwritten version (docs/design/decisions/holds.md).
 ///
 /// Overwriting a file is no consent to lose its audio. The old version goes to the trash only with a proof:
-/// it was no audio file, or another listed file has its audio. Otherwise it becomes an *original* of its
-/// path, which is then *changed*. An original has an entry of its own in the file list, under original_key(),
-/// and its hold stays active. It follows its path through renames, and ends when a proof turns up, when the
-/// owner accepts the change, or with its path in a prune or an erasure.
+/// it was no audio file, or the file that took its place has its audio and still has tags. Otherwise it
+/// becomes an *original* of its path, which is then *changed*. An original has an entry of its own in the
+/// file list, under original_key(), and its hold stays active. It follows its path through renames, and ends
+/// when a proof turns up, when the owner accepts the change, or with its path in a prune or an erasure.
 ///
 /// KnownFile::until orders the originals of a path. It is zero for one that a repair must not write: it was
 /// suspect, or an earlier version has replaced it.

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -14,7 +15,7 @@
 namespace kadenza::services::folders {
 
 /// The files that repair does not copy to this node, because a restore will write them to a library folder.
-/// Thread-safe.
+/// It also tells repair which folders are this node's. Thread-safe.
 class DeferredFiles {
  public:
   /// The first 64 bits of the hash, by which repair knows a file.
@@ -39,8 +40,20 @@ class DeferredFiles {
     return !keys_ || std::ranges::binary_search(*keys_, key);
   }
 
+  void set_own_folder(const std::string& id, bool is_read) {
+    const std::scoped_lock lock(mutex_);
+    std::erase(own_folders_, id);
+    if (is_read) own_folders_.push_back(id);
+  }
+
+  std::vector<std::string> own_folders() const {
+    const std::scoped_lock lock(mutex_);
+    return own_folders_;
+  }
+
  private:
   mutable std::mutex mutex_;
+  std::vector<std::string> own_folders_;
   std::optional<std::vector<std::uint64_t>> keys_{std::in_place};  ///< none: every file
 };
 

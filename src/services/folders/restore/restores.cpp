@@ -11,6 +11,7 @@
 #include "services/accounts/account_book.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/owners.hpp"
 #include "services/folders/restore/restored_files.hpp"
 #include "services/folders/restore/shared_options.hpp"
 
@@ -163,18 +164,19 @@ Task<Result<void>> Restores::drop(std::string id) {
 
 Reader Restores::membership_of(const ListedFolder& folder) const {
   if (local(folder.id)) return Reader::kThisNode;
-  if (folder.node == context_.node)
+  const auto node = Owners(context_).node_of(folder);
+  if (node == library::FolderNode::kThisNode)
     return service_.has_read(folder.id) ? Reader::kThisNode : Reader::kPredecessor;
-  const auto has_its_name = [&folder](const auto& member) { return member.second == folder.node; };
-  return std::ranges::any_of(context_.members(), has_its_name) ? Reader::kOnline : Reader::kRemoved;
+  return node == library::FolderNode::kOtherMember ? Reader::kOnline : Reader::kRemoved;
 }
 
 Task<Reader> Restores::reader_of(ListedFolder folder) {
   if (const auto known = membership_of(folder); known != Reader::kOnline) co_return known;
   const std::vector<library::FileSong> nothing;
   const auto backup = co_await context_.referenced_songs.backup(nothing, folder.id, nothing);
-  const auto is_its_offline_node = [&folder](const core::NodeHealth& node) {
-    return node.name == folder.node && !node.counted;
+  const auto is_its_offline_node = [member =
+                                        Owners(context_).member_of(folder)](const core::NodeHealth& node) {
+    return node.id == member && !node.counted;
   };
   const bool offline = backup && std::ranges::any_of(backup->nodes, is_its_offline_node);
   co_return offline ? Reader::kOffline : Reader::kOnline;

@@ -5,12 +5,14 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <string_view>
 #include <utility>
 
 #include "core/holds.hpp"
 #include "core/random.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/folder_events.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -19,7 +21,9 @@ using core::Result;
 using core::Task;
 using rules::ingest::KnownFile;
 
-constexpr std::size_t kSampleFilesMax = 10;
+constexpr std::size_t kSampleFilesMax = 10, kFailedPathsMax = 1000;
+/// No relative path, for RestoreTestResult::unchecked_from while only the failed paths are left.
+constexpr std::string_view kAllChecked = "/";
 constexpr std::uint64_t kSampleBytesMax = 100'000'000;
 
 /// A present file, as this node lists it.
@@ -123,6 +127,34 @@ Task<Result<void>> fetch_files(RemoteBackup& remote, std::string id, std::vector
   co_return Result<void>();
 }
 
+/// Has the other nodes read the copies that have failed before, and those that they have not read since.
+/// Somebody waits for a test in the foreground, so that one leaves the rest of a large folder to the next.
+Task<void> check_all_copies(FolderState& folder, const std::vector<TestedFile>& files,
+                            const RestoreTestRequest& request, RestoreTestResult& result) {
+  const Context& context = folder.context;
+  const auto until =
+      request.in_background ? core::Instant::max() : context.clock.now() + std::chrono::seconds(30);
+  const PathSet failed(request.failed_paths.begin(), request.failed_paths.end());
+  result.unchecked_from = kAllChecked;
+  for (const TestedFile& file : files) {
+    const bool has_failed = failed.contains(file.path);
+    if (!has_failed &&
+        (!file.copied || request.unchecked_from == kAllChecked || file.path < request.unchecked_from))
+      continue;
+    const bool is_over =
+        folder.stopping || context.clock.now() > until || result.failed_paths.size() >= kFailedPathsMax;
+    if (is_over && !has_failed) {
+      result.unchecked_from = file.path;
+      co_return;
+    }
+    bool is_good = !is_over && file.copied;
+    if (is_good)
+      is_good = co_await context.referenced_songs.verify_backup(
+          folder.settings.id, file.held, context.clock.now() + std::chrono::minutes(10));
+    if (!is_good) result.failed_paths.push_back(file.path);
+  }
+}
+
 }  // namespace
 
 Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& remote,
@@ -131,6 +163,8 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
   const std::string id = folder.settings.id;
   // Its list then describes the other node's disk.
   if (folder.taken_over) co_return std::unexpected(*folder.taken_over);
+  const auto events = co_await read_events(context, folder.settings);
+  if (events.taken_over) co_return core::fail(core::Errc::kConflict, *events.taken_over);
   if (!context.referenced_songs.has_holds()) {
     co_return core::fail(core::Errc::kUnavailable,
                          core::message("restore_test_needs_upgrade",
@@ -140,12 +174,19 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
   if (!folder.list.is_complete()) co_return incomplete_list();
   auto files = files_to_test(folder.list->known(), request.complete_through);
   KADENZA_CO_TRY(const bool all_counted, co_await find_copies(context, id, files));
+  if (files.empty()) {
+    co_return core::fail(
+        core::Errc::kConflict,
+        core::message("restore_test_no_files",
+                      "The folder's file list has no files to test. See “kadenza folder status”."));
+  }
   KADENZA_CO_TRY(const bool all_listed, co_await compare_lists(context, remote, id, files));
   // The nodes are counted one after another, so a copy that was moving may have been missed.
   if (std::ranges::any_of(files, [](const TestedFile& file) { return file.expected && !file.copied; }))
     KADENZA_CO_TRY_VOID(co_await find_copies(context, id, files));
 
   RestoreTestResult result;
+  result.unchecked_from = request.unchecked_from;
   std::vector<const TestedFile*> unlisted, doubtful, restorable;
   std::uint64_t without_copy = 0;
   const auto& known = folder.list->known();
@@ -176,12 +217,28 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
                                    unlisted.size(), display_path(unlisted.front()->path));
     co_return result;
   }
+  if (request.unchecked_from && !all_counted) co_return test_needs_nodes();
+  if (request.unchecked_from) co_await check_all_copies(folder, files, request, result);
   KADENZA_CO_TRY_VOID(co_await fetch_files(remote, id, std::move(doubtful), request.in_background, result));
   if (result.failed_paths.empty()) {
     auto sample = draw_sample(std::move(restorable), request.seed);
     KADENZA_CO_TRY_VOID(co_await fetch_files(remote, id, std::move(sample), request.in_background, result));
   }
-  if (result.failed_paths.empty()) co_return result;
+  if (!result.failed_paths.empty() && !request.unchecked_from && all_counted) {
+    request.unchecked_from.emplace();
+    co_await check_all_copies(folder, files, request, result);
+  }
+  std::ranges::sort(result.failed_paths);
+  result.failed_paths.erase(std::ranges::unique(result.failed_paths).begin(), result.failed_paths.end());
+  if (result.failed_paths.empty()) {
+    if (result.unchecked_from == kAllChecked) result.unchecked_from.reset();
+    if (result.unchecked_from) {
+      result.failure = core::message("restore_test_checking",
+                                     "A copy was bad, and the other nodes have not checked all the others "
+                                     "yet. They go on by themselves.");
+    }
+    co_return result;
+  }
   if (!all_counted) co_return test_needs_nodes();
   result.failure = core::message("restore_test_files_missing",
                                  "Files of which the other nodes have no good copy: at least {}, such as {}.",

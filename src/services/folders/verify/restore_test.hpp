@@ -22,14 +22,18 @@ struct RestoreTestRequest {
   std::vector<std::string> failed_paths;  ///< of the last test; they are tried first
   bool in_background = false;
   std::uint64_t seed = 0;
+  std::optional<std::string> unchecked_from = {};  ///< of the last test
 };
 
 struct RestoreTestResult {
   std::optional<core::Message> failure;
-  std::vector<std::string> failed_paths;  ///< at most 10
+  std::vector<std::string> failed_paths;  ///< about 1,000 at most
   std::uint64_t listed = 0;               ///< files that the other nodes' list has
   std::uint64_t restored = 0, restored_bytes = 0;
   std::uint64_t pending = 0;
+  /// One bad copy makes others likely, so the other nodes must then read them all. This is the first path
+  /// that they have yet to read.
+  std::optional<std::string> unchecked_from;
 };
 
 /// An error means that the test could not decide, mostly because a node is offline.

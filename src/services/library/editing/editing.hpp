@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -54,6 +55,7 @@ class Replication {
   /// None on a standalone node.
   virtual std::optional<core::NodeId> node() const { return std::nullopt; }
   virtual bool is_member(const core::NodeId& /*node*/) const { return false; }
+  virtual std::map<core::NodeId, std::string> member_names() const { return {}; }
   /// `owner` is a core::owner_key().
   virtual bool is_admin(const std::string& /*owner*/) const { return false; }
 };

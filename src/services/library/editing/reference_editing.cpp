@@ -372,8 +372,18 @@ class FolderSongs final : public ReferencedSongs {
     KADENZA_CO_TRY(backup.files, co_await held_copies_.count(std::move(folder), files, others));
     for (const NodeInventory& other : others) {
       if (other.node.stores) backup.nodes.push_back(other.node);
+      backup.disks.emplace(other.node.id, other.disk_id);
     }
     co_return backup;
+  }
+
+  Task<bool> verify_backup(std::string folder, FileSong file, core::Deadline deadline) override {
+    const auto id = core::Hold{file.id, folder}.id(file.audio);
+    const auto row = co_await find_row(node_->editing(), id);
+    if (!row || !*row) co_return false;
+    Song hold = **row;
+    hold.source = node_->node();  // a copy in this node's store is no backup
+    co_return co_await node_->editing().replication.is_backed_up(std::move(hold), deadline);
   }
 
   Task<Result<Released>> release_duplicates(std::vector<FileSong> songs, bool dry_run) override {

@@ -9,6 +9,7 @@
 #include "core/holds.hpp"
 #include "core/planted_bugs.hpp"
 #include "services/library/holds/alternates.hpp"
+#include "services/library/holds/ownership.hpp"
 
 namespace kadenza::services::library {
 
@@ -40,13 +41,14 @@ std::unexpected<core::Error> last_backup() {
 
 /// Whether a command has given up the successor, and with it the versions before. A plain prune has not: it
 /// only drops files that have no copy. Nor has a release from before the overwrite, when that file had not
-/// returned yet. Another node's --forget, which names no owner, counts only after the successor's time in the
+/// returned yet. Another node's --forget counts only after the successor's time in the
 /// trash.
 bool ends_by_command(const Overwrite& last, core::WallTime now) {
   const auto end = core::release_of(last.successor);
   if (!end || end->successor || end->date < last.release.date) return false;
   if (end->cause == Release::Cause::kForgotten)
-    return !end->by.empty() || core::is_expired(last.successor) || now - end->date >= core::kRetention;
+    return !is_forgotten_by_other(*end) || core::is_expired(last.successor) ||
+           now - end->date >= core::kRetention;
   return end->proof != Release::Proof::kNone || (end->cause == Release::Cause::kPruned &&
                                                  core::is_expired(last.successor) && !last.successor.missing);
 }

@@ -11,6 +11,7 @@
 #include "core/message_ids.hpp"
 #include "services/library/holds/alternates.hpp"
 #include "services/library/holds/expiry.hpp"
+#include "services/library/holds/ownership.hpp"
 
 namespace kadenza::services::library {
 
@@ -53,6 +54,43 @@ Task<Result<RelatedRows>> related_rows(const Editing& editing, std::span<const S
   co_return related;
 }
 
+FolderNode node_of(const Editing& editing, const core::Release& release) {
+  const auto self = editing.replication.node();
+  if (!self || release.folder_node == self) return FolderNode::kThisNode;
+  if (!release.folder_node || editing.replication.is_member(*release.folder_node))
+    return FolderNode::kOtherMember;
+  if (is_forgotten_by_other(release)) return FolderNode::kLeft;
+  return relation_to(
+      responsible_member(release.folder_node, release.host, self, editing.replication.member_names()), self);
+}
+
+/// Whether nothing outside the trash has the row's bytes or audio.
+Task<Result<bool>> is_last_copy(const Editing& editing, Song row, const RelatedRows& related) {
+  constexpr int kRetagsMax = 16;
+  const auto stays = [](const Song& other) {
+    return !other.missing && (!other.hidden() || core::is_active_hold(other));
+  };
+  auto release = core::release_of(row);
+  for (int retags = 0; retags < kRetagsMax && release && release->successor &&
+                       release->proof == core::Release::Proof::kSameAudio;
+       ++retags) {
+    std::optional<Song> next;
+    if (related.contains(*release->successor)) {
+      next = related.at(*release->successor);
+    } else {
+      KADENZA_CO_TRY(next, co_await find_row(editing, *release->successor));
+    }
+    if (next && stays(*next)) co_return false;
+    release = next ? core::release_of(*next) : std::nullopt;
+  }
+  KADENZA_CO_TRY(auto others, co_await rows_with_audio(editing, row.audio));
+  if (row.stream && std::ranges::none_of(others, stays)) {
+    KADENZA_CO_TRY(others, co_await editing.rows.find(RowQuery::of(RowQuery::By::kStream, *row.stream)));
+  }
+  co_return std::ranges::none_of(others,
+                                 [&](const Song& other) { return other.id != row.id && stays(other); });
+}
+
 /// None for a row that is not in the trash, has no copy, or holds a file that its holder still has anyway.
 std::optional<core::TrashEntry> trash_entry(const Editing& editing, const Song& row,
                                             const RelatedRows& related) {
@@ -74,9 +112,7 @@ std::optional<core::TrashEntry> trash_entry(const Editing& editing, const Song& 
       const Song& next = related.at(*release->successor);
       if (next.audio == row.audio && core::is_active_hold(next)) return std::nullopt;
     }
-    const auto self = editing.replication.node();
-    entry.foreign = self && release->folder_node != self &&
-                    (!release->folder_node || editing.replication.is_member(*release->folder_node));
+    entry.foreign = permission(FolderAction::kEmptyTrash, node_of(editing, *release)) != Permission::kAllowed;
   } else if (hold) {
     const bool is_its_audio = song && song->audio == row.audio && !core::is_expired(*song);
     const bool is_alternate = !release && (!song || !song->removed);
@@ -133,9 +169,9 @@ Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& ent
                       "Only the node that has this file's library folder can empty it. If you removed the "
                       "folder and another member has forgotten it, wait until the file expires."));
   }
-  // Only the folder's node names the owner. It takes such files back within a day.
-  const bool forgotten_by_other = release.cause == Cause::kForgotten && release.by.empty() &&
-                                  release.folder_node && release.folder_node == editing.replication.node();
+  // This node takes such files back within a day.
+  const bool forgotten_by_other = is_forgotten_by_other(release) && release.folder_node &&
+                                  release.folder_node == editing.replication.node();
   if (force || !forgotten_by_other) return {};
   return core::fail(Errc::kConflict,
                     core::message("trash_kept_forgotten",
@@ -224,7 +260,10 @@ Task<Result<core::Page<core::TrashEntry>>> LibraryTrash::list(core::Principal by
         found.next = std::to_string(query.offset);
         co_return found;
       }
-      if (entry) found.items.push_back(std::move(*entry));
+      if (entry) {
+        KADENZA_CO_TRY(entry->last_copy, co_await is_last_copy(*editing_, row, related));
+        found.items.push_back(std::move(*entry));
+      }
       ++query.offset;
     }
     if (rows.size() < query.limit) co_return found;

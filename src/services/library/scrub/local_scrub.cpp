@@ -73,7 +73,9 @@ void LocalScrub::report(const ScrubStatus& status) {
 
 ScrubStatus LocalScrub::status() const {
   const std::lock_guard lock(mutex_);
-  return status_;
+  auto status = status_;
+  status.last_corruption = library_.song_store.last_corruption();
+  return status;
 }
 
 }  // namespace kadenza::services::library

@@ -36,6 +36,7 @@ struct ScrubStatus {
   core::WallTime verified_since{};
   std::uint64_t skipped = 0;            ///< in the last pass
   std::uint64_t bytes = 0, passes = 0;  ///< since the node started
+  core::WallTime last_corruption{};     ///< of a stored copy, likewise
 
   void copy_to(core::RepairState& repair) const {
     repair.scrub_progress = progress;

@@ -23,7 +23,7 @@ class RowQueues : public ::testing::Test {
     co_await timers.sleep_until(clock.now() + std::chrono::milliseconds(1));
     --running;
     ++runs;
-    if (throws) throw std::runtime_error("planned");
+    if (throws && item.attempt == 0) throw std::runtime_error("planned");
     co_return item.attempt < retries ? RowQueue::Retry(std::chrono::seconds(5)) : std::nullopt;
   }
   void add(int rows, core::Duration delay = {}) {
@@ -71,11 +71,11 @@ TEST_F(RowQueues, KeepOnlyTheLastPlanForARow) {
   EXPECT_EQ(runs, 1U);
 }
 
-TEST_F(RowQueues, LoseNoWorkerToAnException) {
+TEST_F(RowQueues, RetryAJobThatThrows) {
   throws = true;
   add(100);
   drain();
-  EXPECT_EQ(runs, 100U);
+  EXPECT_EQ(runs, 200U);
 }
 
 }  // namespace

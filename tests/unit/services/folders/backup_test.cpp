@@ -323,7 +323,7 @@ TEST_F(FolderContents, AnErasedFileLeavesWithItsVersionsAndStaysOut) {
   await_holds({hash(one[0])});
   EXPECT_EQ(await(service_->erase(music_, "One/03.mp3", false)).error().code, core::Errc::kNotFound);
 
-  EXPECT_EQ(must(service_->accept(music_, path)), 1U);
+  EXPECT_EQ(accept(path), 1U);
   EXPECT_TRUE(plays("One 2", retagged));
 }
 

@@ -118,11 +118,11 @@ TEST_F(FolderChanges, EveryEarlierRecordingStaysUntilItIsAccepted) {
   prune({.all = true});
   restart();
   EXPECT_THAT(originals("pier.mp3"), ElementsAre(hash(second_), hash(retagged_)));
-  EXPECT_EQ(must(service_->accept(music_, "moss.mp3")), 0U);
+  EXPECT_EQ(accept("moss.mp3"), 0U);
   await_holds({hash(retagged_), hash(second_), hash(third_), hash(moss_)});
   EXPECT_FALSE(may_expire(first_));  // nobody has the retagged file
 
-  EXPECT_EQ(must(service_->accept(music_, "")), 1U);
+  EXPECT_EQ(accept(""), 1U);
   await_holds({hash(third_), hash(moss_)});
   EXPECT_EQ(proof(second_), Proof::kAccepted);
   EXPECT_TRUE(may_expire(first_));
@@ -131,7 +131,7 @@ TEST_F(FolderChanges, EveryEarlierRecordingStaysUntilItIsAccepted) {
 TEST_F(FolderChanges, AcceptingADirectoryLeavesAChangeThatNobodyHasSeen) {
   overwrite("pier.mp3", second_);
   write("moss.mp3", Tune{9, "Moss"});
-  EXPECT_EQ(must(service_->accept(music_, "")), 1U);
+  EXPECT_EQ(accept(""), 1U);
   EXPECT_THAT(originals("moss.mp3"), ElementsAre(hash(moss_)));
 }
 
@@ -179,7 +179,7 @@ TEST_F(FolderChanges, AcceptingOneOfTwoEqualFilesKeepsTheOriginalOfTheOther) {
   overwrite("copy.mp3", first_);
   write("copy.mp3", third_);
   overwrite("pier.mp3", second_);
-  EXPECT_EQ(must(service_->accept(music_, "pier.mp3")), 1U);
+  EXPECT_EQ(accept("pier.mp3"), 1U);
   EXPECT_TRUE(core::is_active_hold(hold(first_)));
   EXPECT_EQ(must(service_->erase(music_, "copy.mp3", false)).files, 1U);
   await_holds({hash(second_), hash(moss_)});

@@ -90,8 +90,8 @@ TEST_F(FolderDamage, NoMoveRetagOrRestartClearsIt) {
 TEST_F(FolderDamage, AnAcceptedChangePlays) {
   rot("One/01.mp3");
   scan();
-  EXPECT_EQ(must(service_->accept(music_, "Two")), 0U);
-  EXPECT_EQ(must(service_->accept(music_, "One")), 1U);
+  EXPECT_EQ(accept("Two"), 0U);
+  EXPECT_EQ(accept("One"), 1U);
   EXPECT_FALSE(entry("One/01.mp3").suspect);
   EXPECT_EQ(song("One 1").audio, core::sha256(read("One/01.mp3")));
 }
@@ -104,7 +104,7 @@ TEST_F(FolderDamage, WithoutAGoodCopyTheChangedFilePlaysAndIsFlagged) {
   EXPECT_EQ(song("One 2").audio, core::sha256(read("One/02.mp3")));
   EXPECT_THAT(missing(), IsEmpty());
   EXPECT_FALSE(entry("One/rip.log").suspect.value().has_good_copy);
-  EXPECT_EQ(must(service_->accept(music_, "")), 2U);
+  EXPECT_EQ(accept(""), 2U);
   EXPECT_FALSE(entry("One/02.mp3").suspect);
 }
 

@@ -234,6 +234,9 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
   Pruned prune(PruneOptions options, const Path& root = {}) {
     return must(service_->prune(or_default(root), options.all, options.dry_run));
   }
+  std::size_t accept(const std::string& path) {
+    return must(service_->accept(music_, {.scope = {path}})).paths.size();
+  }
   Pruned prune() { return prune(PruneOptions()); }
   /// Files by the names of docs/guides/folder-backup.md.
   Counts coverage(const Path& root = {}) {

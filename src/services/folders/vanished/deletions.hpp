@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/clock.hpp"
+
+/// Judges a folder's deleted files for its status. Paths are relative to the folder. Pure.
+namespace kadenza::services::folders {
+
+struct DeletedFile {
+  std::string path;
+  std::uint64_t size = 0;
+  core::WallTime time{};  ///< zero if unknown
+  bool is_audio = false;
+  bool is_explained = false;   ///< it was replaced or excluded, or a present file has its content
+  bool album_remains = false;  ///< its directory still has audio
+  bool has_backup = true;
+};
+
+/// The deletions that the owner should hear of.
+struct Vanished {
+  std::uint64_t files = 0, without_backup = 0;
+  std::vector<std::string> albums;  ///< their directories, the latest first
+  std::string directory;            ///< the narrowest that has them all
+};
+
+/// Explained deletions never count. Of the others, an album counts if it has lost all of its songs, at least
+/// two, or eight of them. All count if there were many in a day: 100 files, or 10 if that is a tenth of
+/// `all_files`. They stop counting after 30 days, so that ending the alarm needs no prune, unless half of the
+/// folder is gone.
+Vanished find_vanished(std::span<const DeletedFile> deleted, std::uint64_t all_files, core::WallTime now);
+
+/// Where a prune frees the most space.
+struct Prunable {
+  std::string path;  ///< a directory or file
+  std::uint64_t bytes = 0;
+  bool is_safe = false;  ///< every deleted recording there is explained
+};
+
+/// Prefers a safe place, and otherwise names one album.
+Prunable find_prunable(std::span<const DeletedFile> deleted);
+
+}  // namespace kadenza::services::folders

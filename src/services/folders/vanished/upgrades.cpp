@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/vanished/upgrades.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/amendments.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/successors.hpp"
+#include "services/folders/vanished/moves.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using rules::ingest::KnownFile;
+using rules::ingest::KnownFiles;
+
+/// A tagger may give the new file its names somewhat later.
+constexpr auto kUpgradeSearchTime = std::chrono::days(7);
+
+bool is_single_song(const KnownFile& file) {
+  return file.songs.size() == 1 && !is_cue_image(file);
+}
+
+/// Whether the file is lossless, and its size if it were compressed. The catalogue may describe another file
+/// of the song.
+std::pair<bool, std::uint64_t> quality_of(const std::string& path, const KnownFile& file) {
+  constexpr std::uint64_t kAacKbpsMax = 450;
+  const auto extension = rules::ingest::lower_extension(path);
+  if (extension == ".wav" || extension.starts_with(".aif")) return {true, file.stamp.size / 3};
+  const bool is_alac = extension == ".m4a" &&
+                       file.stamp.size * 8 > kAacKbpsMax * static_cast<std::uint64_t>(file.duration.count());
+  return {is_alac || extension == ".flac" || extension == ".ape" || extension == ".wv", file.stamp.size};
+}
+
+/// A file with the same audio is a move or a duplicate instead.
+bool may_replace(const KnownFiles& known, const std::string& path, const std::string& deleted) {
+  const KnownFile &file = *known.find(path), &old = *known.find(deleted);
+  if (file.deleted || !is_single_song(file) || !is_single_song(old) ||
+      file.audio.state == rules::ingest::AudioCheck::State::kCorrupt ||
+      file.songs.front().stream == old.songs.front().stream || file.arrival() <= old.arrival() ||
+      std::chrono::abs(file.duration - old.duration) > core::kDurationTolerance)
+    return false;
+  const auto [lossless, size] = quality_of(path, file);
+  const auto [was_lossless, old_size] = quality_of(deleted, old);
+  if (lossless != was_lossless) return lossless;
+  // Tags and compression levels make up that much, but a lower bit rate or resolution more.
+  return size * 100 >= old_size * (lossless ? 80 : 95);
+}
+
+}  // namespace
+
+std::vector<std::string> replacements_of(const KnownFiles& known, const std::string& path) {
+  const KnownFile& file = *known.find(path);
+  if (!file.is_replaced() || is_displaced(path)) return {};
+  auto paths = known.paths_of(file.replaced_by);
+  std::erase_if(paths, [&](const std::string& other) { return !may_replace(known, other, path); });
+  return paths;
+}
+
+core::Task<core::Result<void>> note_upgrades(FolderState& folder, core::WallTime now) {
+  const KnownFiles& known = folder.list->known();
+  std::map<std::string, core::SongId> open;  // with their successors
+  auto oldest = core::WallTime::max(), first_deletion = now;
+  std::set<core::SongId> leaving, arrived;
+  for (const auto& [path, file] : known.files()) {
+    if (!file.deleted || is_displaced(path) || !is_single_song(file)) continue;
+    if (file.is_replaced() ? !replacements_of(known, path).empty() : now - file.until > kUpgradeSearchTime)
+      continue;
+    open.try_emplace(path);
+    leaving.insert(file.songs.front().song);
+    oldest = std::min(oldest, file.arrival());
+    first_deletion = std::min(first_deletion, file.until);
+  }
+  if (open.empty()) co_return core::Result<void>();
+  for (const auto& [path, file] : known.files()) {
+    if (!file.deleted && is_single_song(file) && file.arrival() > oldest &&
+        file.arrival() >= first_deletion - std::chrono::days(1))
+      arrived.insert(file.songs.front().song);
+  }
+  KADENZA_CO_TRY(const auto successors,
+                 co_await successors_among(folder.context, known, std::move(leaving), std::move(arrived)));
+  for (auto& entry : open) {
+    const std::string& path = entry.first;
+    const KnownFile* file = known.find(path);
+    if (file == nullptr || !file->deleted || !is_single_song(*file)) continue;
+    const auto consider = [&](const core::SongId& song) {
+      for (const std::string& other : known.paths_of(song)) {
+        if (may_replace(known, other, path) && arrived_in_place_of(*known.find(other), *file))
+          entry.second = song;
+      }
+    };
+    const auto own = file->songs.front().song;
+    for (auto [at, end] = successors.equal_range(own); at != end; ++at) consider(at->second);
+    consider(own);
+    KnownFile changed = *file;
+    changed.replaced_by = entry.second;
+    folder.list->put(path, std::move(changed));
+  }
+  co_return core::Result<void>();
+}
+
+}  // namespace kadenza::services::folders

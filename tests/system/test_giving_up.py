@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Commands show what they give up, and a folder's files are its owner's."""
+import os
+import shutil
+
+import pytest
+from kadenza import wait_until
+from retention.world import command, control, wait_for_none
+from test_container import at_terminal
+from test_folder_backup import said, status, wait_backed_up
+from test_holds import album, back_up, check_restore, hashes, scan
+
+pytestmark = pytest.mark.timeout(600)
+
+
+def losses(answer):
+    return [(one["loss"], one["album"], one["files"]) for one in answer["preview"]["albums"]]
+
+
+def passes(node, *words):
+    return node.cli("folder", *words, "--data", node.data).returncode == 0
+
+
+def test_prune_takes_a_directory_and_asks_about_last_copies(world):
+    ana, bob = world.join(), world.join()
+    root, old = ana.disk.root, album("Old", 10)
+    back_up(ana, album("Kept", 0) | old | album("Lost", 20))
+    back_up(ana, album("Old", 10, extension="flac"))
+    shutil.rmtree(root / "Lost")
+    for path in old:
+        (root / path).unlink()
+    everything = [("last_copy", "Lost", 3), ("replaced", "Old", 3)]
+    assert losses(command(ana, "folder", "prune", "--all", "--dry-run")) == everything
+    wait_backed_up(ana)
+    assert world.restored(bob, "folder", "restore", ana.disk.id, "--replaced").items() >= old.items()
+    assert losses(command(ana, "folder", "erase", root / "Lost", "--dry-run")) == everything[:1]
+    declined = at_terminal(ana, "n", "folder", "prune", "--all")
+    assert declined.returncode == 1 and declined.stderr.startswith("Recordings that will then exist nowhere else: 3")
+    assert at_terminal(ana, "n", "folder", "prune", root / "Old", "--all").returncode == 0
+    assert losses(command(ana, "folder", "prune", "--all")) == everything[:1]
+    wait_until(lambda: "nowhere else: 3\n  Lost: 3 files" in ana.cli("trash", "empty", "--dry-run").stdout, "the trash")
+    assert losses(command(ana, "folder", "remove", root, "--forget", "--dry-run")) == [
+        ("kept_elsewhere", "Kept", 3), ("kept_elsewhere", "Old", 3)]
+    back_up(ana, album("Kept", 0, genre="Folk"))
+    assert losses(command(ana, "folder", "drop-old-tags", "--dry-run")) == [("kept_elsewhere", "Kept", 3)]
+
+
+def test_accepting_changes_leaves_a_damaged_file(world):
+    ana, _ = world.join(), world.join()
+    good = album("Good", 10, extension="flac")
+    back_up(ana, album("Loud", 0) | good)
+    scan(ana, album("Loud", 50) | {"Good/1.flac": good["Good/1.flac"][:9000]})
+    accepted = command(ana, "folder", "accept", ana.disk.root)
+    assert losses(accepted) == [("damaged", "Good", 1), ("earlier_audio", "Loud", 3)]
+    assert (accepted["accepted"], accepted["damaged_left"]) == (3, 1)
+    scan(ana, album("Loud", 60))
+    assert "accepted: 3" in at_terminal(ana, "y\nn", "folder", "accept", ana.disk.root).stdout
+    assert command(ana, "folder", "repair")["repaired"] == 1
+
+
+@pytest.mark.parametrize("has_her_files", [False, True])
+def test_a_friend_cannot_give_up_her_folder_unnoticed(world, tmp_path, has_her_files):
+    ana, bob = world.join(), world.join()
+    back_up(ana, files := album("Tides", 0))
+    wait_backed_up(ana)
+    assert "Take it over?" in at_terminal(bob, "n", "folder", "add", bob.disk.root, "--id", ana.disk.id).stderr
+    assert passes(ana, "verify")
+    bob.disk.id, bob.disk.must_add = ana.disk.id, True
+    scan(bob, album("His", 10) | (files if has_her_files else {}))
+    command(bob, "folder", "prune", "--all")
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    bob.cli("trash", "empty", "--yes")
+
+    wait_until(lambda: not passes(ana, "status", "--check"), "she notices")
+    assert not passes(ana, "verify") and not passes(ana, "restore", "--to", tmp_path / "copy")
+    if not has_her_files:
+        assert set(hashes(files)) <= set(bob.blobs())
+        check_restore(world, bob, ana, files)
+    assert f"“kadenza folder add {ana.disk.root} --id {ana.disk.id}”" in said(ana, "folder", "status")
+    command(ana, "folder", "add", ana.disk.root, "--id", ana.disk.id)
+    wait_backed_up(ana)
+    check_restore(world, bob, ana, files)
+
+
+def test_she_is_told_that_a_friend_has_forgotten_her_folder(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    wait_until(lambda: [one for one in control(ana, "doctor")["findings"]
+                        if one.get("alert") and one["id"].startswith("folder_forgotten")], "the alert")
+
+
+def test_a_friends_files_come_before_her_deleted_ones(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Kept", 0, tracks=1) | (deleted := album("Deleted", 10, tracks=4)))
+    shutil.rmtree(ana.disk.root / "Deleted")
+    wait_for_none(lambda: ana.disk.scan() or set(hashes(deleted)) - set(ana.blobs()), "her node fetches them")
+    world.fill([ana])
+    back_up(bob, album("His", 20))
+    assert set(hashes(deleted)) <= set(bob.blobs()) and status(ana)["coverage"]["deleted"]["files"] == 4
+
+
+def test_hard_links_are_restored_as_links_and_copies_as_copies(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    os.link(ana.disk.root / "Tides/1.mp3", ana.disk.root / "link.mp3")
+    shutil.copy2(ana.disk.root / "Tides/1.mp3", ana.disk.root / "copy.mp3")
+    wait_backed_up(ana)
+    with world.restoring(bob, "folder", "restore", ana.disk.id) as target:
+        assert (target / "link.mp3").samefile(target / "Tides/1.mp3") and (target / "copy.mp3").stat().st_nlink == 1
