@@ -21,7 +21,8 @@ def test_a_machine_that_is_off_during_its_hours_is_stuck(world):
     back_up(ana, album("Tides", 0))
     assert "on the same disk" in said(ana, "folder", "status") and "on the same disk" in said(ana, "folder", "verify")
     hour = time.localtime().tm_hour
-    command(ana, "uplink", "set", "--rate", "0", "--hours", f"{(hour + 8) % 24}:00-{(hour + 10) % 24}:00")
+    command(ana, "uplink", "set", "--rate", "0", "--hours-rate", "8Mbit/s",
+            "--hours", f"{(hour + 8) % 24}:00-{(hour + 10) % 24}:00")
     scan(ana, album("New", 10))
     assert not causes(ana)
     pass_hours(world, 4 * 24)

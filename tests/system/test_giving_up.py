@@ -76,7 +76,7 @@ def test_a_friend_cannot_give_up_her_folder_unnoticed(world, tmp_path, has_her_f
     if not has_her_files:
         assert set(hashes(files)) <= set(bob.blobs())
         check_restore(world, bob, ana, files)
-    assert f"“kadenza folder add {ana.disk.root} --id {ana.disk.id}”" in said(ana, "folder", "status")
+    assert f"“kadenza folder add '{ana.disk.root}' --id {ana.disk.id}”" in said(ana, "folder", "status")
     command(ana, "folder", "add", ana.disk.root, "--id", ana.disk.id)
     wait_backed_up(ana)
     check_restore(world, bob, ana, files)

@@ -46,8 +46,8 @@ bool has_new_path(const rules::ingest::KnownFiles& known, const KnownFile& displ
   });
 }
 
-/// A target that was retagged while its source still existed has become another song. The source's song then
-/// gets a displaced entry, whose key is added to `orphans`.
+/// A target that was retagged while its source still existed may have become another song. The source's song
+/// then gets a displaced entry, whose key is added to `orphans`.
 Task<Result<void>> apply_move(ScanProgress& scan, Move move, PathSet& orphans) {
   FolderState& folder = scan.folder;
   const auto& known = folder.list->known();
@@ -55,14 +55,28 @@ Task<Result<void>> apply_move(ScanProgress& scan, Move move, PathSet& orphans) {
   const file_lists::Version source{move.from, *known.find(move.from)};
   bool proved = !held_file(source.file);
   if (!proved) proved = co_await prove_same_audio(folder, move.to, source.file);
+  const auto& songs = source.file.songs;
+  core::LookupRequest lookup;
+  if (songs.size() == 1) lookup.songs.push_back(songs.front().song);
+  lookup.best_effort = true;
+  KADENZA_CO_TRY(const auto found,
+                 co_await folder.context.library.lookup(std::move(lookup), folder.context.deadline()));
   if (!proved || known.find(move.to) == nullptr) co_return Result<void>();
   KnownFile target = *known.find(move.to);
   target.first_seen = std::min(target.arrival(), source.file.arrival());
   const bool has_songs = !target.songs.empty();
+  const auto* song = !found.songs.empty() && found.songs.front() ? &*found.songs.front() : nullptr;
+  if (song != nullptr && has_songs && target.songs.front().song == song->id &&
+      song->audio == songs.front().file && song->audio != target.songs.front().file &&
+      !is_listed_elsewhere(known, move.from, {song->id, song->audio})) {
+    // As the song's second file, the target has not given it its tags and bytes yet.
+    target.applied = song->audio;
+    target.songs.front().tags = songs.front().tags;
+    folder.reread.insert(move.to);
+  }
   folder.list->put(move.to, std::move(target));
   folder.list.erase(move.from, scan.time);
   scan.moved[move.from] = move.to;
-  const auto& songs = source.file.songs;
   if (!songs.empty() && std::ranges::all_of(known.paths_of(songs.front().song), is_original)) {
     const auto key = displaced_key(move.from, songs.front().song);
     folder.list->put(key, source.file);

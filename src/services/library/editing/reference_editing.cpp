@@ -45,6 +45,8 @@ class WithoutQuorum final : public Replication {
   }
 
   const Editing& editing() const { return editing_; }
+  /// With the other nodes.
+  Replication& replicas() const { return base_->replication; }
   ReferenceReplicas* cluster() const { return cluster_.get(); }
   /// Keeps a file that goes from taking the record along while another file with its bytes arrives.
   Task<Result<core::Semaphore::Permit>> lock(const core::Digest& audio) const {
@@ -383,7 +385,7 @@ class FolderSongs final : public ReferencedSongs {
     if (!row || !*row) co_return false;
     Song hold = **row;
     hold.source = node_->node();  // a copy in this node's store is no backup
-    co_return co_await node_->editing().replication.is_backed_up(std::move(hold), deadline);
+    co_return co_await node_->replicas().is_backed_up(std::move(hold), deadline);
   }
 
   Task<Result<Released>> release_duplicates(std::vector<FileSong> songs, bool dry_run) override {

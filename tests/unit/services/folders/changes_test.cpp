@@ -167,10 +167,10 @@ TEST_F(FolderChanges, OriginalsFollowRenamesAndGoWithAPrune) {
   await_holds({hash(moss_)});
 }
 
-TEST_F(FolderChanges, AudioThatAnotherPathHasNeedsNoKeepingUntilThatOneChanges) {
+TEST_F(FolderChanges, EachOfTwoCopiesKeepsItsOwnOriginal) {
   overwrite("copy.mp3", retagged_);
   overwrite("pier.mp3", second_);
-  EXPECT_THAT(originals("pier.mp3"), IsEmpty());
+  EXPECT_THAT(originals("pier.mp3"), ElementsAre(hash(first_)));
   overwrite("copy.mp3", third_);
   EXPECT_THAT(originals("copy.mp3"), ElementsAre(hash(retagged_)));
 }

@@ -45,6 +45,7 @@ TEST_F(FolderHabits, AMoveIsRecognisedWhicheverEndAScanSeesFirst) {
   scan();
   EXPECT_THAT(deleted(), IsEmpty());
   EXPECT_THAT(titles(), ElementsAre("Other 1", "Other 2", "Other 3", "Other 4", "Renamed", "Tides 1"));
+  EXPECT_TRUE(plays("Renamed", tunes[1].with("TIT2", "Renamed")));
   EXPECT_EQ(entry("Out/01.mp3").first_seen, entry("Other/01.mp3").first_seen);
 }
 
@@ -185,9 +186,10 @@ TEST(FolderDeletions, AnAlbumOrManyFilesAreToldForAMonth) {
   const core::WallTime now(std::chrono::days(1000));
   std::vector<DeletedFile> deleted;
   deleted.reserve(100);
-  for (int i = 0; i < 99; ++i) deleted.push_back({std::to_string(i) + "/1.mp3", 1, now, true, false, true});
+  for (int i = 0; i < 99; ++i)
+    deleted.push_back({fmt::format("Album{}x/1.mp3", i), 1, now, true, false, true});
   EXPECT_EQ(find_vanished(deleted, 50'000, now).files, 0U);
-  deleted.push_back({"99/1.mp3", 1, now, true});
+  deleted.push_back({"Last/1.mp3", 1, now, true});
   EXPECT_EQ(find_vanished(deleted, 50'000, now).files, 100U);
   EXPECT_EQ(find_vanished(deleted, 50'000, now + std::chrono::days(31)).files, 0U);
   EXPECT_EQ(find_vanished(deleted, 150, now + std::chrono::days(31)).files, 100U);
