@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/audio_stream.hpp"
@@ -171,6 +172,7 @@ struct AlbumListRequest {
   std::uint16_t year_to = 0;
   PageRequest page;
   std::string added_by;  ///< only albums with this Album::added_by; empty = all
+  bool grouped = false;  ///< each group once, as its lead (core/groups.hpp)
 };
 
 struct SongListRequest {
@@ -184,12 +186,25 @@ struct SongListRequest {
   std::uint16_t year_to = 0;
   PageRequest page;
   bool without_album = false;  ///< only songs that have no album
+  bool grouped = false;        ///< each track once; `artist` stands for all of its spellings
+};
+
+struct ArtistListRequest {
+  PageRequest page;
+  bool grouped = false;
+  bool with_albums = false;  ///< only those under whom an album is listed, or a song without one
+};
+
+struct AlbumVersion {
+  Album album;
+  std::vector<AudioFormat> formats;
 };
 
 struct AlbumDetail {
   Album album;
   std::vector<Song> songs;  ///< by disc, track, title
   bool partial = false;
+  std::vector<AlbumVersion> versions = {};  ///< of a grouped album: its members, or itself alone
 };
 
 struct ArtistDetail {
@@ -213,6 +228,7 @@ struct LookupRequest {
   std::vector<ArtistId> artists;
   /// Unknown ids are expected. Otherwise they are kUnavailable on a node that has not caught up.
   bool best_effort = false;
+  bool grouped = false;  ///< each id gives the lead of its group
 };
 /// One entry for each requested id, in order; empty for an unknown id or a removed song. A retired album or
 /// artist id gives its successor.
@@ -233,6 +249,7 @@ struct SongChanges {
   std::uint64_t last = 0;  ///< where the next piece starts; unchanged if nothing is new
 };
 
+class Groups;      // core/groups.hpp
 class SongEditor;  // core/song_editor.hpp
 
 /// What the Views call, and all that they know: the whole network's music, or one node's when the
@@ -280,6 +297,21 @@ class MusicLibrary {
   /// Up to `limit` songs that changed after `after`; from 0, all songs. Valid until the process ends.
   virtual Task<Result<SongChanges>> song_changes(std::uint64_t after, std::size_t limit,
                                                  Deadline deadline) = 0;
+
+  // The defaults of the next four are those of a library without groups.
+  /// Never null.
+  virtual Task<Result<std::shared_ptr<const Groups>>> groups(Deadline deadline);
+  /// The group of this album under its lead's id, with one copy of each track, numbered alike.
+  virtual Task<Result<AlbumDetail>> grouped_album(AlbumId id, Deadline deadline) {
+    return album(id, deadline);
+  }
+  /// With the grouped albums of every spelling.
+  virtual Task<Result<ArtistDetail>> grouped_artist(ArtistId id, Deadline deadline) {
+    return artist(id, deadline);
+  }
+  virtual Task<Result<Page<Artist>>> artist_list(ArtistListRequest request, Deadline deadline) {
+    return artists(std::move(request.page), deadline);
+  }
 
   /// Null if the library is read-only. Lives as long as the library.
   virtual SongEditor* editor() { return nullptr; }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
 #include <cmath>
 #include <utility>
 
@@ -13,6 +14,7 @@
 #include <unicode/unistr.h>
 
 #include "core/features.hpp"
+#include "core/folded_names.hpp"
 #include "core/identity.hpp"
 #include "core/message_ids.hpp"
 #include "core/tag_fields.hpp"
@@ -252,6 +254,35 @@ Result<Tags> checked_tags(Tags tags) {
     tags.album_artist = tags.artists.front();
   }
   return tags;
+}
+
+ReleaseType release_type_of(const Tags& tags) {
+  auto type = ReleaseType::kAlbum;
+  for (const std::string& value : tags.release_types) {
+    for (const std::string& word : folded_words(value)) {
+      const auto* name = std::ranges::find(kReleaseTypeNames, std::string_view(word));
+      if (name != kReleaseTypeNames.end())
+        type = std::max(type, static_cast<ReleaseType>(name - kReleaseTypeNames.begin()));
+    }
+  }
+  if (!tags.release_types.empty()) return type;
+  const auto title = ' ' + lower_ascii(tags.album);
+  const auto has_note = [&title](const std::string& word) {
+    return title.ends_with(" - " + word) || title.contains('(' + word + ')') ||
+           title.contains('[' + word + ']');
+  };
+  if (has_note("live") || title.contains(" live at ") || title.contains(" live from ") ||
+      title.starts_with(" live in "))
+    return ReleaseType::kLive;
+  if (has_note("ep") || title.ends_with(" ep")) return ReleaseType::kEp;
+  return has_note("single") ? ReleaseType::kSingle : type;
+}
+
+std::uint16_t Album::original_year() const {
+  std::uint16_t original = 0;
+  std::from_chars(original_date.data(), original_date.data() + std::min<std::size_t>(original_date.size(), 4),
+                  original);
+  return original != 0 ? original : year;
 }
 
 }  // namespace kadenza::core

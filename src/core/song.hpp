@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -89,6 +90,7 @@ struct Tags {
   std::vector<std::string> conductors;
   std::vector<std::string> performers;  ///< "Teo Lind (violin)"
   std::string comment;
+  std::vector<std::string> release_types;  ///< "album", "live"; known since 0.8.0
 
   std::string qualified_title() const;  ///< "Allegro (track 3)"
   std::string qualified_album() const;
@@ -199,6 +201,14 @@ struct DerivedFacts {
   friend bool operator==(const DerivedFacts&, const DerivedFacts&) = default;
 };
 
+/// Values are stored; never renumber. If an album's songs differ, the greatest counts.
+enum class ReleaseType : std::uint8_t { kAlbum = 0, kSingle = 1, kEp = 2, kCompilation = 3, kLive = 4 };
+inline constexpr std::array<std::string_view, 5> kReleaseTypeNames{"album", "single", "ep", "compilation",
+                                                                   "live"};
+
+/// By `release_types`, or else by an album title such as "Tides - EP".
+ReleaseType release_type_of(const Tags& tags);
+
 struct Album {
   AlbumId id;
   std::string title;
@@ -218,6 +228,9 @@ struct Album {
   std::string original_date;         ///< the latest of its songs'; may be empty
   std::string version;               ///< may be empty
   std::string added_by;              ///< the name of the owner of its oldest song; may be empty
+  ReleaseType release_type = ReleaseType::kAlbum;
+
+  std::uint16_t original_year() const;  ///< of `original_date`, or else `year`
 
   friend bool operator==(const Album&, const Album&) = default;
 };

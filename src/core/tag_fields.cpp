@@ -126,6 +126,8 @@ constexpr auto kTagFields = std::to_array<TagField>({
      "CONDUCTOR|WM/CONDUCTOR|TPE3"},
     {"performers", "performer", &Tags::performers, 75, 5, kName | kSearched, "PERFORMER"},
     {"comment", "comment", &Tags::comment, 76, 5, kName, "COMMENT|COMMENTS|DESCRIPTION|WM/COMMENTS"},
+    {"release_types", "releasetype", &Tags::release_types, 77, 5, kName | kInherited,
+     "RELEASETYPE|MUSICBRAINZ_ALBUMTYPE|MUSICBRAINZ ALBUM TYPE|MUSICBRAINZ/ALBUM TYPE"},
 });
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "core/accounts.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/profile.hpp"
 #include "core/receipt.hpp"
 #include "core/task.hpp"
 
@@ -20,6 +21,7 @@ struct UserInfo {
   Role role = Role::kListener;
   bool disabled = false;
   std::string renamed_from = {};  ///< the name at creation, if another account keeps it
+  Profile profile = {};
 };
 
 /// Absent members stay as they are. A new password, or disabling, ends the user's sessions.
@@ -27,6 +29,7 @@ struct UserUpdate {
   std::optional<std::string> password = {};
   std::optional<Role> role = {};
   std::optional<bool> disabled = {};
+  Profile profile = {};
 };
 
 struct SessionInfo {

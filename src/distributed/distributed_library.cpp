@@ -347,4 +347,28 @@ Task<Result<core::LibraryTotals>> DistributedLibrary::totals(core::Deadline dead
   return local_.totals(deadline);
 }
 
+Task<Result<std::shared_ptr<const core::Groups>>> DistributedLibrary::groups(core::Deadline deadline) {
+  return local_.groups(deadline);
+}
+
+Task<Result<core::AlbumDetail>> DistributedLibrary::grouped_album(core::AlbumId id, core::Deadline deadline) {
+  return when_caught_up<core::AlbumDetail>(catch_up_, deadline, [this, id, deadline] {
+    return local_.available_album(id, std::bind_front(&replication::Replicator::is_offline, replicator_),
+                                  deadline);
+  });
+}
+
+Task<Result<core::ArtistDetail>> DistributedLibrary::grouped_artist(core::ArtistId id,
+                                                                    core::Deadline deadline) {
+  return when_caught_up<core::ArtistDetail>(
+      catch_up_, deadline, [this, id, deadline] { return local_.grouped_artist(id, deadline); });
+}
+
+Task<Result<core::Page<core::Artist>>> DistributedLibrary::artist_list(core::ArtistListRequest request,
+                                                                       core::Deadline deadline) {
+  return when_caught_up<core::Page<core::Artist>>(
+      catch_up_, deadline,
+      [this, request = std::move(request), deadline] { return local_.artist_list(request, deadline); });
+}
+
 }  // namespace kadenza::distributed

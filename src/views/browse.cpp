@@ -4,9 +4,12 @@
 
 #include <fmt/format.h>
 
+#include "core/folded_names.hpp"
+#include "core/grouped_search.hpp"
 #include "core/identity.hpp"
 #include "core/name_cursor.hpp"
 #include "views/answer.hpp"
+#include "views/grouping.hpp"
 #include "views/handlers.hpp"
 
 namespace kadenza::views {
@@ -61,6 +64,7 @@ core::Result<void> read_filters(const Request& request, ListRequest& list, bool 
   list.year_to = static_cast<std::uint16_t>(to);
   if (const auto genre = request.parameter("genre")) list.genre = *genre;
   KADENZA_TRY(list.page, page_of(request, alphabetical));
+  KADENZA_TRY(list.grouped, flag_of(request, "grouped"));
   return {};
 }
 
@@ -92,6 +96,14 @@ core::Result<core::AlbumListRequest> album_list(const Request& request) {
   return list;
 }
 
+core::Result<core::ArtistListRequest> artist_list(const Request& request) {
+  core::ArtistListRequest list;
+  KADENZA_TRY(list.page, page_of(request));
+  KADENZA_TRY(list.grouped, flag_of(request, "grouped"));
+  KADENZA_TRY(list.with_albums, flag_of(request, "album_artists"));
+  return list;
+}
+
 core::Result<core::SearchRequest> search_of(const Request& request) {
   core::SearchRequest search;
   const auto query = request.parameter("q");
@@ -119,14 +131,14 @@ core::Result<core::SearchRequest> search_of(const Request& request) {
 /// The library lists genres only page by page; there are few.
 core::Task<core::Result<core::Genre>> find_genre(Environment& environment, std::string name,
                                                  core::Deadline deadline) {
-  const auto wanted = core::normalise(name);
+  const auto wanted = core::fold_name(name);
   core::PageRequest request;
   request.limit = core::kPageLimitMax;
   do {
     auto page = co_await environment.library.genres(request, deadline);
     if (!page) co_return std::unexpected(std::move(page).error());
     for (auto& genre : page->items)
-      if (core::normalise(genre.name) == wanted) co_return std::move(genre);
+      if (core::fold_name(genre.name) == wanted) co_return std::move(genre);
     request.cursor = std::move(page->next);
   } while (!request.cursor.empty());
   co_return fail(Errc::kNotFound, core::message("genre_not_found", "There is no genre with this name."));
@@ -151,21 +163,33 @@ core::Task<Response> get_albums(Environment& environment, Request& request) {
 core::Task<Response> get_album(Environment& environment, Request& request) {
   const auto id = id_argument<core::AlbumId>(request, "album");
   if (!id) co_return problem(id.error());
+  const auto grouped = flag_of(request, "grouped");
+  if (!grouped) co_return problem(grouped.error());
+  if (*grouped) {
+    const auto group = co_await environment.library.grouped_album(*id, request.deadline);
+    if (!group) co_return problem(group.error());
+    const auto collections = co_await collections_of(environment);
+    co_return json_response(to_json(*group, *collections, *request.principal));
+  }
   const auto album = co_await environment.library.album(*id, request.deadline);
   co_return answer(album);
 }
 
 core::Task<Response> get_artists(Environment& environment, Request& request) {
-  auto wanted = page_of(request);
+  auto wanted = artist_list(request);
   if (!wanted) co_return problem(wanted.error());
-  const auto page = co_await environment.library.artists(std::move(*wanted), request.deadline);
+  const auto page = co_await environment.library.artist_list(std::move(*wanted), request.deadline);
   co_return answer(page);
 }
 
 core::Task<Response> get_artist(Environment& environment, Request& request) {
   const auto id = id_argument<core::ArtistId>(request, "artist");
   if (!id) co_return problem(id.error());
-  const auto artist = co_await environment.library.artist(*id, request.deadline);
+  const auto grouped = flag_of(request, "grouped");
+  if (!grouped) co_return problem(grouped.error());
+  auto reading = *grouped ? environment.library.grouped_artist(*id, request.deadline)
+                          : environment.library.artist(*id, request.deadline);
+  const auto artist = co_await std::move(reading);
   co_return answer(artist);
 }
 
@@ -184,7 +208,11 @@ core::Task<Response> get_genre(Environment& environment, Request& request) {
 core::Task<Response> get_search(Environment& environment, Request& request) {
   auto search = search_of(request);
   if (!search) co_return problem(search.error());
-  const auto results = co_await environment.library.search(std::move(*search), request.deadline);
+  const auto grouped = flag_of(request, "grouped");
+  if (!grouped) co_return problem(grouped.error());
+  auto searching = *grouped ? core::grouped_search(environment.library, *search, request.deadline)
+                            : environment.library.search(*search, request.deadline);
+  const auto results = co_await std::move(searching);
   co_return answer(results);
 }
 

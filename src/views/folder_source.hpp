@@ -3,11 +3,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "core/accounts.hpp"
+#include "core/collections.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/task.hpp"
@@ -43,6 +45,8 @@ class FolderSource {
   virtual core::Task<std::vector<FolderGauges>> gauges() = 0;
   /// The JSON of GET /api/v1/folders/{id}/changes. kNotFound unless this node reads the folder.
   virtual core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) = 0;
+  /// Never null. It may be a minute old.
+  virtual core::Task<std::shared_ptr<const core::Collections>> collections() = 0;
   /// Moves the earlier audio of these changed files to the trash, and returns their number. kForbidden unless
   /// `by` owns the folder. Unless `versions` is empty, it skips files whose version in changes() is not among
   /// them.

@@ -116,6 +116,7 @@ void write_members(JsonWriter& json, const core::Album& album) {
   artist_links(json, "artists", album.artists.empty() ? std::vector{album.artist} : album.artists);
   json.member("original_date", album.original_date).member("version", album.version);
   json.member("added_by", album.added_by);
+  json.member("release_type", core::kReleaseTypeNames.at(static_cast<std::size_t>(album.release_type)));
 }
 
 void write_members(JsonWriter& json, const core::Artist& artist) {
@@ -229,11 +230,24 @@ std::string to_json(const core::Genre& genre) {
   return object(genre);
 }
 
-std::string to_json(const core::AlbumDetail& detail) {
+std::string to_json(const core::AlbumDetail& detail, const core::Collections& collections,
+                    const core::Principal& viewer) {
   JsonWriter json;
   json.begin_object();
   write_members(json, detail.album);
   write_all(json, "songs", detail.songs);
+  if (!detail.versions.empty()) {
+    json.key("versions").begin_array();
+    for (const auto& version : detail.versions) {
+      write_open(json, version.album);
+      json.key("formats").begin_array();
+      for (const auto format : version.formats) json.value(core::to_string(format));
+      json.end_array().key("owners").begin_array();
+      for (const auto& owner : collections.owners_of(version.album, viewer)) json.value(owner);
+      json.end_array().end_object();
+    }
+    json.end_array();
+  }
   json.member("partial", detail.partial);
   write_partial_reason(json, detail.partial, "row_limit");
   json.end_object();

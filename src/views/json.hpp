@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "core/collections.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
 #include "views/json_writer.hpp"
@@ -22,7 +23,9 @@ template <class T>
 void write_open(JsonWriter& json, const T& item);
 
 std::string to_json(const core::Song& song);
-std::string to_json(const core::AlbumDetail& detail);
+/// The last two give the owners of its versions.
+std::string to_json(const core::AlbumDetail& detail, const core::Collections& collections = {},
+                    const core::Principal& viewer = {});
 std::string to_json(const core::ArtistDetail& detail);
 std::string to_json(const core::Genre& genre);
 std::string to_json(const core::LibraryTotals& totals);

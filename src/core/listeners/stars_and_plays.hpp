@@ -90,6 +90,7 @@ struct SelectionRequest {
   Order order = Order::kStarred;
   std::size_t offset = 0;
   std::size_t limit = SIZE_MAX;
+  bool grouped = false;  ///< each group once, with the annotations of all its members
 };
 
 /// Only the list of the requested kind is filled. Items that the library lacks are skipped and do not count

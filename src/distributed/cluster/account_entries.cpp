@@ -16,6 +16,7 @@ namespace kadenza::distributed::cluster {
 namespace {
 
 constexpr std::string_view kDisabledPrefix = "disabled/";
+constexpr std::string_view kProfilePrefix = "profile-";
 constexpr std::string_view kSessionsEndedPrefix = "sessions-ended/";
 constexpr std::string_view kInvitationPrefix = "invitation/";
 constexpr std::string_view kCredentialsEnded = "credentials-ended";
@@ -92,6 +93,10 @@ crdt::Stamp revoking(const crdt::LwwMap::Entry& entry, crdt::Stamp stamp) {
 
 std::string disabled_key(std::string_view account) {
   return std::string(kDisabledPrefix).append(account);
+}
+
+std::string profile_key(std::string_view field, std::string_view account) {
+  return std::string(kProfilePrefix).append(field).append("/").append(account);
 }
 
 std::string account_id_key(std::string_view account) {
@@ -185,7 +190,8 @@ void prune_account_entries(ClusterState& state) {
   drop_keys_if(state.settings, [&](std::string_view key) {
     if (key.starts_with(kAccountSecretPrefix))
       return state.users.was_removed(key.substr(key.find('/', kAccountSecretPrefix.size()) + 1));
-    return (key.starts_with(kDisabledPrefix) || key.starts_with(kSessionsEndedPrefix)) &&
+    return (key.starts_with(kDisabledPrefix) || key.starts_with(kProfilePrefix) ||
+            key.starts_with(kSessionsEndedPrefix)) &&
            state.users.was_removed(key.substr(key.find('/') + 1));
   });
   drop_keys_if(state.app_passwords, [&](std::string_view key) {

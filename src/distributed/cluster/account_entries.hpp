@@ -23,6 +23,7 @@ inline constexpr std::size_t kRevokedAppPasswordsMax = 4096;
 
 // Keys in `settings`.
 std::string disabled_key(std::string_view account);
+std::string profile_key(std::string_view field, std::string_view account);
 std::string account_id_key(std::string_view account);
 /// Ends the sessions whose login had not seen this entry, except the one whose key is its value.
 std::string sessions_ended_key(std::string_view account);

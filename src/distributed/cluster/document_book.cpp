@@ -79,12 +79,18 @@ StoredUser stored_user(const View& view, std::string_view account) {
   const std::string& hash = *state.users.find(account);
   const std::string* imported_id = state.settings.find(account_id_key(account));
   const auto renamed = view.renamed.find(account);
+  core::Profile profile;
+  for (const char* field : core::kProfileFields) {
+    const std::string* value = state.settings.find(profile_key(field, account));
+    if (value != nullptr && !value->empty()) profile.emplace(field, *value);
+  }
   return {std::string(core::account_name_of(account)),
           hash.substr(hash.starts_with(kLocked) ? 1 : 0),
           state.role_of(account),
           state.settings.find(disabled_key(account)) != nullptr,
           imported_id != nullptr ? *imported_id : std::string(core::account_id_of(account)),
-          renamed != view.renamed.end() ? renamed->second : ""};
+          renamed != view.renamed.end() ? renamed->second : "",
+          std::move(profile)};
 }
 
 /// The key in `users` for a login name or a Principal::key().
@@ -147,6 +153,8 @@ void put_user(ClusterState& delta, std::string_view account, const StoredUser& u
   put_password(delta, account, user.password_hash, false, stamp);
   delta.roles.put(account, encode_role(user.role), stamp);
   if (user.disabled) delta.settings.put(disabled_key(account), "", stamp);
+  for (const auto& [field, value] : user.profile)
+    delta.settings.put(profile_key(field, account), value, stamp);
 }
 
 TokenSubject token_subject(const ClusterState& state, const std::string& account) {
@@ -293,6 +301,8 @@ Result<void> DocumentBook::update_user(std::string_view name, const UserChange& 
         if (wanted.role) delta.roles.put(account, encode_role(*wanted.role), stamp);
         if (wanted.disabled && disabled) delta.settings.put(disabled_key(account), "", stamp);
         if (wanted.disabled && !disabled) delta.settings.remove(disabled_key(account), stamp);
+        for (const auto& [field, value] : wanted.profile)
+          delta.settings.put(profile_key(field, account), value, stamp);
         // Enabling ends sessions too: a node that had missed the disabling may have opened some.
         const bool ends_sessions = wanted.disabled && (disabled || was_disabled);
         if (ends_sessions) end_sessions(*view, delta, account, {}, stamp);

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "cluster.pb.h"
+#include "core/profile.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
 #include "distributed/cluster/operators.hpp"
@@ -35,6 +36,10 @@ struct AccountCopier {
       to.users.put(key, *entry.value, stamp);
       to.roles.put(key, encode_role(from.role_of(account)), stamp);
       if (from.settings.find(disabled_key(account)) != nullptr) to.settings.put(disabled_key(key), "", stamp);
+      for (const char* field : core::kProfileFields) {
+        if (const std::string* value = from.settings.find(profile_key(field, account)))
+          to.settings.put(profile_key(field, key), *value, stamp);
+      }
     }
     copy_sessions();
     copy_app_passwords();

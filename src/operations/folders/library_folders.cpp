@@ -279,6 +279,10 @@ core::Task<std::vector<views::FolderGauges>> LibraryFolders::gauges() {
   co_return co_await core::await_on(service_->context().strand, std::move(collect));
 }
 
+core::Task<std::shared_ptr<const core::Collections>> LibraryFolders::collections() {
+  return core::await_on(service_->context().strand, [this] { return collections_.current(); });
+}
+
 core::Task<FolderFacts> LibraryFolders::check() {
   return core::await_on(service_->context().strand, [this] { return monitor_.check(); });
 }

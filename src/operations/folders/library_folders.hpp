@@ -14,6 +14,7 @@
 #include "distributed/control/control_server.hpp"
 #include "operations/folders/backup_monitor.hpp"
 #include "operations/host_command.hpp"
+#include "services/folder_trees/collection_cache.hpp"
 #include "services/folder_trees/tree_cache.hpp"
 #include "services/folders/folder_service.hpp"
 #include "views/folder_source.hpp"
@@ -37,6 +38,7 @@ class LibraryFolders final : public views::FolderSource {
   core::Task<void> start_scan() override;
   core::Task<bool> is_scanning() override;
   core::FolderTrees& trees() override { return trees_; }
+  core::Task<std::shared_ptr<const core::Collections>> collections() override;
   core::Task<SongFiles> song_files() override;
   core::Task<std::vector<views::FolderGauges>> gauges() override;
   core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) override;
@@ -85,6 +87,8 @@ class LibraryFolders final : public views::FolderSource {
   const HostCommand host_;
   BackupMonitor monitor_;
   services::folder_trees::TreeCache trees_;
+  services::folder_trees::CollectionCache collections_{
+      service_->context().documents, service_->context().library, service_->context().clock};
   /// The cached result of the `folder.files` request that a client is paging through.
   std::string listed_id_;
   std::vector<services::folders::FolderCoverage::File> listed_files_;

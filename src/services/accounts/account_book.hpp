@@ -10,6 +10,7 @@
 #include "core/accounts.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
+#include "core/profile.hpp"
 #include "core/task.hpp"
 #include "core/users.hpp"
 #include "services/accounts/sessions.hpp"
@@ -26,6 +27,7 @@ struct StoredUser {
   bool disabled = false;
   std::string account_id = {};  ///< as in core::Principal
   std::string renamed_to = {};  ///< likewise
+  core::Profile profile = {};
 
   core::Principal principal() const { return {name, role, account_id, renamed_to}; }
   std::string key() const { return core::account_key(name, account_id); }
@@ -38,6 +40,7 @@ struct UserChange {
   std::optional<std::string> password_hash = {};
   std::optional<core::Role> role = {};
   std::optional<bool> disabled = {};
+  core::Profile profile = {};
 };
 
 core::Error unknown_user(std::string_view name);

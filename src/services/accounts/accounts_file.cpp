@@ -67,8 +67,16 @@ core::WallTime time_of(const json::value& value) {
 
 StoredUser user_of(const json::value& value) {
   const json::object& object = value.as_object();
-  return {text_of(object.at("name")), text_of(object.at("password_hash")), role_of(object.at("role")),
-          member_or(object, "disabled", false).as_bool(), text_of(member_or(object, "account_id", ""))};
+  core::Profile profile;
+  const json::value fields = member_or(object, "profile", json::object());
+  for (const auto& field : fields.as_object()) profile.emplace(field.key(), text_of(field.value()));
+  return {text_of(object.at("name")),
+          text_of(object.at("password_hash")),
+          role_of(object.at("role")),
+          member_or(object, "disabled", false).as_bool(),
+          text_of(member_or(object, "account_id", "")),
+          "",
+          std::move(profile)};
 }
 
 /// None of an unknown user: whoever is created while the file is written may have only a session in it.
@@ -129,7 +137,8 @@ std::string serialise_accounts(const AccountsData& data) {
                                  {"password_hash", user.password_hash},
                                  {"role", static_cast<int>(user.role)},
                                  {"disabled", user.disabled},
-                                 {"account_id", user.account_id}});
+                                 {"account_id", user.account_id},
+                                 {"profile", json::object(user.profile.begin(), user.profile.end())}});
   }
   json::array sessions;
   for (const StoredSession& session : data.sessions) {

@@ -110,6 +110,8 @@ core::Result<void> FileBook::update_user(std::string_view name, const UserChange
     user->password_hash = wanted.password_hash.value_or(user->password_hash);
     user->role = wanted.role.value_or(user->role);
     user->disabled = wanted.disabled.value_or(user->disabled);
+    for (const auto& [field, value] : wanted.profile) user->profile[field] = value;
+    std::erase_if(user->profile, [](const auto& field) { return field.second.empty(); });
     if (wanted.password_hash || user->disabled)
       std::erase_if(data.sessions, [&](const auto& session) { return session.principal.user == user->name; });
     return {};

@@ -170,7 +170,10 @@ core::Result<StoredUser> PasswordAccounts::create_user(std::string_view name, st
                                                        core::Role role) {
   KADENZA_TRY_VOID(check_name(name));
   KADENZA_TRY(std::string hash, hash_password(password, state_->config.cost));
-  return state_->book->add_user({std::string(name), std::move(hash), role});
+  return state_->book->add_user({.name = std::string(name),
+                                 .password_hash = std::move(hash),
+                                 .role = role,
+                                 .profile = {{core::kGroupedField, "1"}}});
 }
 
 core::Result<void> PasswordAccounts::set_password(std::string_view name, std::string_view password) {
@@ -183,7 +186,7 @@ core::Result<void> PasswordAccounts::update_user(std::string_view name, const co
   if (update.disabled.value_or(false) || update.role.value_or(core::Role::kAdmin) != core::Role::kAdmin) {
     KADENZA_TRY_VOID(check_other_administrator(*state_->book, user->key()));
   }
-  UserChange change{.role = update.role, .disabled = update.disabled};
+  UserChange change{.role = update.role, .disabled = update.disabled, .profile = update.profile};
   if (update.password) {
     KADENZA_TRY(change.password_hash, hash_password(*update.password, state_->config.cost));
   }

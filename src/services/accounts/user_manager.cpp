@@ -28,7 +28,7 @@ constexpr std::size_t kInvitationsMax = 256;
 constexpr std::size_t kInvitationCodeBytes = 20;
 
 core::UserInfo info_of(const StoredUser& user) {
-  return {user.login(), user.role, user.disabled, user.renamed_to.empty() ? "" : user.name};
+  return {user.login(), user.role, user.disabled, user.renamed_to.empty() ? "" : user.name, user.profile};
 }
 
 core::Invitation with_creator_login(const AccountBook& book, core::Invitation invitation) {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -6,6 +7,7 @@
 
 #include "core/name_cursor.hpp"
 #include "services/catalogue/catalogue.hpp"
+#include "services/catalogue/grouping/grouped_reads.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/permutation.hpp"
@@ -61,8 +63,9 @@ struct Place {
 };
 
 std::string describe(const AlbumListRequest& request) {
-  return fmt::format("albums {} {} {} {} {}{}", static_cast<int>(request.order), request.seed,
-                     request.year_from, request.year_to, request.genre ? "=" + genre_key(*request.genre) : "",
+  return fmt::format("albums{} {} {} {} {} {}{}", request.grouped ? " grouped" : "",
+                     static_cast<int>(request.order), request.seed, request.year_from, request.year_to,
+                     request.genre ? "=" + genre_key(*request.genre) : "",
                      request.added_by.empty() ? "" : "\n" + request.added_by);
 }
 
@@ -124,17 +127,41 @@ Cursor cursor_at(const Album& album, Order order) {
   Cursor cursor{.value = 0, .id = album.id.bytes};
   if (order == Order::kNewest)
     cursor.value = static_cast<std::uint64_t>(album.newest.time_since_epoch().count());
-  if (order == Order::kYear) cursor.value = album.year;
+  if (order == Order::kYear) cursor.value = album.original_year();
   return cursor;
 }
 
-Result<Page<Album>> fill(Query&& query, const AlbumListRequest& request, const std::string& name) {
+/// As the statements above decide it.
+bool is_in_list(const Album& album, const AlbumListRequest& request) {
+  if (!request.added_by.empty() && album.added_by != request.added_by) return false;
+  if (request.order == Order::kYear && (request.year_from != 0 || request.year_to != 0)) {
+    const int from = request.year_from, to = request.year_to == 0 ? UINT16_MAX : request.year_to,
+              year = album.original_year();
+    if (year == 0 || year < std::min(from, to) || year > std::max(from, to)) return false;
+  }
+  return !request.genre || std::ranges::count(album.genres, genre_key(*request.genre), genre_key) > 0;
+}
+
+/// False if another version stands for the album.
+Result<bool> offer(Connection& connection, PageFiller<Album>& filler, const AlbumListRequest& request,
+                   Album album, const Cursor& here) {
+  std::optional<Album> shown = std::move(album);
+  if (request.grouped) {
+    KADENZA_TRY(shown, listed_once(connection, std::move(*shown),
+                                   [&request](const Album& other) { return is_in_list(other, request); }));
+  }
+  shown ? filler.take(std::move(*shown), here) : filler.pass_over(here);
+  return shown.has_value();
+}
+
+Result<Page<Album>> fill(Connection& connection, Query&& query, const AlbumListRequest& request,
+                         const std::string& name) {
   PageFiller<Album> filler(name, request.page.limit);
   bool more = query.step();
   while (more && !filler.full()) {
     KADENZA_TRY(auto row, read_album(query));
     const auto here = cursor_at(row.item, request.order);
-    filler.take(std::move(row.item), here);
+    KADENZA_TRY_VOID(offer(connection, filler, request, std::move(row.item), here));
     more = query.step();
   }
   return filler.finish(more);
@@ -148,7 +175,8 @@ Result<Page<Album>> by_year(Connection& connection, const List& list, const Albu
   const std::int64_t last = request.year_to == 0 ? UINT16_MAX : request.year_to;
   if (place.start) place = {false, first, down ? INT64_MAX : -1, {}, {}};
   const auto sql = down ? kYearDownSql : kYearUpSql;
-  return fill(Query(connection, sql, list.genre, request.added_by, place.value, place.album, last), request,
+  return fill(connection,
+              Query(connection, sql, list.genre, request.added_by, place.value, place.album, last), request,
               name);
 }
 
@@ -158,14 +186,17 @@ Result<Page<Album>> ordered(Connection& connection, const List& list, const Albu
   switch (request.order) {
     case Order::kNewest:
       if (place.start) place.value = place.album = INT64_MAX;
-      return fill(Query(connection, kNewestSql, list.genre, request.added_by, place.value, place.album),
+      return fill(connection,
+                  Query(connection, kNewestSql, list.genre, request.added_by, place.value, place.album),
                   request, name);
     case Order::kTitle:
       return fill(
+          connection,
           Query(connection, kTitleSql, list.genre, request.added_by, std::span(place.title_key), place.album),
           request, name);
     case Order::kArtist:
-      return fill(Query(connection, kArtistSql, list.genre, request.added_by, std::span(place.artist_key),
+      return fill(connection,
+                  Query(connection, kArtistSql, list.genre, request.added_by, std::span(place.artist_key),
                         std::span(place.title_key), place.album),
                   request, name);
     default:
@@ -178,14 +209,15 @@ Result<Page<Album>> shuffled(Connection& connection, const List& list, const Alb
   KADENZA_TRY(auto next, RandomPlace::of(request.page, name, list.size));
   const Permutation order(request.seed, next.size);
   PageFiller<Album> filler(name, request.page.limit);
-  // More than once only with `added_by`, or when the list has become shorter since its first page.
+  // More than once only with `added_by` or groups, or when the list has become shorter since its first page.
   for (std::size_t room = request.page.limit; room > 0 && next.place < next.size;) {
     std::vector<std::uint64_t> ordinals;
     while (ordinals.size() < room && next.place < next.size) ordinals.push_back(order.at(next.place++));
     const auto wanted = fmt::format("[{}]", fmt::join(ordinals, ","));
-    for (Query query(connection, kOrdinalsSql, list.genre, wanted, request.added_by); query.step(); --room) {
+    for (Query query(connection, kOrdinalsSql, list.genre, wanted, request.added_by); query.step();) {
       KADENZA_TRY(auto row, read_album(query));
-      filler.take(std::move(row.item), next.cursor());
+      KADENZA_TRY(const bool taken, offer(connection, filler, request, std::move(row.item), next.cursor()));
+      room -= taken ? 1 : 0;
     }
   }
   return filler.finish(next.place < next.size);

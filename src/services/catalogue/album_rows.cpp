@@ -9,6 +9,7 @@
 #include "core/date_added.hpp"
 #include "core/identity.hpp"
 #include "core/song_editor.hpp"
+#include "services/catalogue/grouping/group_rows.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/rows.hpp"
 #include "services/catalogue/song_codec.hpp"
@@ -62,6 +63,7 @@ struct AlbumRows::Facts {
       if (sort_title.empty()) sort_title = song.tags.album_sort;
       if (release.empty()) release = song.tags.musicbrainz_release;
       compilation |= song.tags.compilation;
+      type = std::max(type, core::release_type_of(song.tags));
       original_date = std::max(original_date, song.tags.original_date);
       if (version.empty()) version = song.tags.album_version;
       for (auto& name : song.tags.listed_artists()) add_artist(std::move(name));
@@ -81,6 +83,7 @@ struct AlbumRows::Facts {
   std::vector<core::ArtistId> artists;
   std::vector<std::string> artist_names;
   bool compilation = false;
+  core::ReleaseType type = core::ReleaseType::kAlbum;
   std::int64_t newest = 0, added = 0, duration_ms = 0;
   std::int32_t year = 0;
   std::optional<core::SongId> cover_song;
@@ -138,11 +141,11 @@ std::int64_t AlbumRows::create(const StoredSong& song, const core::AlbumId& id, 
   const auto no_texts = encode_texts({});
   Query(writing_.connection,
         "INSERT INTO albums VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, 0, ?10, 0, 0, NULL, 0, ?11, ?12, "
-        "?13, NULL, ?10, ?14, ?15, ?16, 0)",
+        "?13, NULL, ?10, ?14, ?15, ?16, 0, ?17, ?18, 0)",
         position, writing_.change, id, std::int32_t{core::shard_of(id)}, tags.album, artist, listed,
         core::artist_id(artist), std::span(key), std::span(no_texts), tags.album_sort,
         tags.musicbrainz_release, std::int32_t{tags.compilation}, tags.original_date, tags.album_version,
-        added_by)
+        added_by, title_fold(tags.album), name_fold(artist))
       .run();
   writing_.note_written(RowKind::kAlbum, position);
   Query(writing_.connection, "INSERT INTO album_artists VALUES (?1, ?2)", listed, position).run();
@@ -158,13 +161,14 @@ Result<void> AlbumRows::append(const StoredSong& song, std::int64_t album,
   Query(writing_.connection,
         "UPDATE albums SET song_count = song_count + 1, duration_ms = duration_ms + ?2, "
         "year = max(year, ?3), newest = ?4, cover_song = coalesce(cover_song, ?5), cover = coalesce(cover, "
-        "?6), added = max(added, ?7) WHERE position = ?1",
+        "?6), added = max(added, ?7), release_type = max(release_type, ?8) WHERE position = ?1",
         album, std::int64_t{song.song.properties.duration.count()}, year, song.stored_ms(), song.cover_song(),
-        song.song.cover, song.added_ms())
+        song.song.cover, song.added_ms(), static_cast<std::int32_t>(core::release_type_of(song.song.tags)))
       .run();
   Query(writing_.connection,
-        "UPDATE album_lists SET newest = max(newest, ?2), year = max(year, ?3) WHERE album = ?1", album,
-        song.added_ms(), year)
+        "UPDATE album_lists SET newest = max(newest, ?2), year = (SELECT " KADENZA_ORIGINAL_YEAR
+        " FROM albums WHERE position = ?1) WHERE album = ?1",
+        album, song.added_ms())
       .run();
   auto genres = known_genres;
   unite(genres, song.song.tags.genres);
@@ -242,14 +246,17 @@ void AlbumRows::save(std::int64_t album, const Facts& facts) {
   const auto artist_names = encode_texts(facts.artist_names);
   Query(writing_.connection,
         "UPDATE albums SET artist_id = ?2, artist = (SELECT position FROM artists WHERE id = ?2), "
-        "artist_names = ?3, original_date = ?4, album_version = ?5, added_by = ?6 WHERE position = ?1",
+        "artist_names = ?3, original_date = ?4, album_version = ?5, added_by = ?6, title_fold = ?7, "
+        "artist_fold = ?8, release_type = ?9 WHERE position = ?1",
         album, facts.artists.front(), std::span(artist_names), facts.original_date, facts.version,
-        facts.added_by)
+        facts.added_by, title_fold(facts.title), name_fold(facts.artist_name),
+        static_cast<std::int32_t>(facts.type))
       .run();
   Query(writing_.connection,
-        "UPDATE album_lists SET newest = ?2, year = ?3, title_key = ?4, "
-        "artist_key = (SELECT name_key FROM artists WHERE id = ?5) WHERE album = ?1",
-        album, facts.added, facts.year, std::span(key), facts.artists.front())
+        "UPDATE album_lists SET newest = ?2, year = (SELECT " KADENZA_ORIGINAL_YEAR
+        " FROM albums WHERE position = ?1), title_key = ?3, "
+        "artist_key = (SELECT name_key FROM artists WHERE id = ?4) WHERE album = ?1",
+        album, facts.added, std::span(key), facts.artists.front())
       .run();
 }
 

@@ -8,6 +8,7 @@
 
 #include "core/amendments.hpp"
 #include "core/identity.hpp"
+#include "services/catalogue/grouping/group_rows.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/rows.hpp"
 #include "services/catalogue/sort_key.hpp"
@@ -77,9 +78,9 @@ std::int64_t ArtistRows::create(const StoredSong& song, const Credit& credit) {
   while (find_integer(writing_.connection, "SELECT 1 FROM artists WHERE position = ?1", position)) ++position;
   const auto key = sort_key(sort_name(credit.name, credit.sort_name));
   Query(writing_.connection,
-        "INSERT INTO artists VALUES (?1, ?2, ?3, ?4, ?5, ?6, 0, 0, 0, NULL, ?7, ?8, NULL, ?9, NULL, 0)",
+        "INSERT INTO artists VALUES (?1, ?2, ?3, ?4, ?5, ?6, 0, 0, 0, NULL, ?7, ?8, NULL, ?9, NULL, 0, ?10)",
         position, writing_.change, credit.id, std::int32_t{core::shard_of(credit.id)}, credit.name,
-        std::span(key), song.stored_ms(), song.song.id, credit.sort_name)
+        std::span(key), song.stored_ms(), song.song.id, credit.sort_name, name_fold(credit.name))
       .run();
   writing_.note_written(RowKind::kArtist, position);
   ++writing_.artists;

@@ -8,6 +8,8 @@
 
 #include "core/name_cursor.hpp"
 #include "services/catalogue/expiry_page.hpp"
+#include "services/catalogue/grouping/grouped_reads.hpp"
+#include "services/catalogue/lists.hpp"
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/row_writer.hpp"
@@ -41,6 +43,22 @@ Result<void> rows_at(Connection& connection, std::string_view sql, std::span<con
   for (const auto position : positions) {
     Query query(connection, sql, position);
     KADENZA_TRY_VOID(read_all(query, reader, rows));
+  }
+  return {};
+}
+
+bool has_loose_songs(Connection& connection, Position artist) {
+  return Query(connection,
+               "SELECT 1 FROM song_lists CROSS JOIN songs USING (position) WHERE list = ?1 AND album IS NULL",
+               songs_of_artist(artist))
+      .step();
+}
+
+template <class T>
+Result<void> group_each(Connection& connection, std::vector<std::optional<T>>& items) {
+  for (auto& item : items) {
+    if (!item) continue;
+    KADENZA_TRY(item, grouped(connection, std::move(*item)));
   }
   return {};
 }
@@ -176,6 +194,10 @@ Result<core::LookupResult> Catalogue::lookup(const core::LookupRequest& request)
       KADENZA_TRY(auto row, find_artist(connection, id));
       found.artists.push_back(row ? std::optional(std::move(row->item)) : std::nullopt);
     }
+    if (!request.grouped) return found;
+    KADENZA_TRY_VOID(group_each(connection, found.songs));
+    KADENZA_TRY_VOID(group_each(connection, found.albums));
+    KADENZA_TRY_VOID(group_each(connection, found.artists));
     return found;
   });
 }
@@ -198,11 +220,16 @@ Result<core::AlbumDetail> Catalogue::album(core::AlbumId id) const {
   });
 }
 
-Result<Page<core::Artist>> Catalogue::artists(const core::PageRequest& request) const {
+Result<Page<core::Artist>> Catalogue::artist_list(const core::ArtistListRequest& list) const {
+  const core::PageRequest& request = list.page;
   KADENZA_TRY_VOID(check_limit(request));
   constexpr std::string_view kList = "artists";
-  if (has_offset(request))
-    return at_offset<core::Artist>("artists", request, [this](const auto& page) { return artists(page); });
+  if (has_offset(request)) {
+    return at_offset<core::Artist>(fmt::format("artists {} {}", list.grouped, list.with_albums), request,
+                                   [&](const auto& page) {
+                                     return artist_list({page, list.grouped, list.with_albums});
+                                   });
+  }
   return database_.read([&](Connection& connection) -> Result<Page<core::Artist>> {
     Page<core::Artist> page;
     std::vector<std::uint8_t> key;
@@ -226,7 +253,12 @@ Result<Page<core::Artist>> Catalogue::artists(const core::PageRequest& request) 
     for (; more && !filler.full(); more = query.step()) {
       KADENZA_TRY(auto row, read_artist(query));
       const Cursor here{.value = 0, .id = row.item.id.bytes};
-      filler.take(std::move(row.item), here);
+      if (list.grouped) {
+        KADENZA_TRY(row.item, grouped(connection, std::move(row.item)));
+      }
+      const bool is_listed = row.item.id.bytes == here.id && (!list.with_albums || row.item.album_count > 0 ||
+                                                              has_loose_songs(connection, row.position));
+      is_listed ? filler.take(std::move(row.item), here) : filler.pass_over(here);
     }
     page = filler.finish(more);
     return page;
@@ -256,7 +288,7 @@ Result<core::ArtistDetail> Catalogue::artist(core::ArtistId id) const {
                   " FROM appearances CROSS JOIN albums ON albums.position = appearances.album "
                   "WHERE appearances.artist = ?1 AND appearances.album NOT IN (SELECT album FROM "
                   "album_artists WHERE artist = ?1) "
-                  "ORDER BY appearances.album DESC LIMIT ?2",
+                  "ORDER BY " KADENZA_ORIGINAL_YEAR " DESC, appearances.album DESC LIMIT ?2",
                   row.position, kDetailRowsMax);
     KADENZA_TRY_VOID(read_all(appears, read_album, others));
     const bool more_own = take_items(std::move(own), detail.albums);

@@ -2,6 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
 #include <span>
 #include <string>
 #include <string_view>
@@ -74,7 +77,15 @@ class Catalogue {
   core::Result<core::Page<core::Song>> songs(const core::SongListRequest& request) const;
   core::Result<core::Page<core::Album>> albums(const core::AlbumListRequest& request) const;
   core::Result<core::AlbumDetail> album(core::AlbumId id) const;  ///< kNotFound
-  core::Result<core::Page<core::Artist>> artists(const core::PageRequest& page) const;
+  core::Result<core::Page<core::Artist>> artists(const core::PageRequest& page) const {
+    return artist_list({page});
+  }
+  core::Result<core::Page<core::Artist>> artist_list(const core::ArtistListRequest& list) const;
+  core::Result<std::shared_ptr<const core::Groups>> groups() const;
+  /// A copy in the folder of an offline node is played last, unless this node stores it. May be empty.
+  using IsOffline = std::function<bool(const core::NodeId&)>;
+  core::Result<core::AlbumDetail> grouped_album(core::AlbumId id, const IsOffline& is_offline = {}) const;
+  core::Result<core::ArtistDetail> grouped_artist(core::ArtistId id) const;
   core::Result<core::ArtistDetail> artist(core::ArtistId id) const;  ///< kNotFound
   core::Result<core::Page<core::Genre>> genres(const core::PageRequest& page) const;
   core::Result<core::Genre> genre(std::string_view name) const;  ///< kNotFound
@@ -110,6 +121,9 @@ class Catalogue {
 
   Database& database_;
   mutable Bookmarks bookmarks_;
+  mutable std::mutex groups_mutex_;  // guards the two below
+  mutable std::shared_ptr<const core::Groups> groups_;
+  mutable std::int64_t group_changes_ = 0;
 };
 
 }  // namespace kadenza::services::catalogue

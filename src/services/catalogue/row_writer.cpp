@@ -137,6 +137,7 @@ Result<void> RowWriter::add_at(const core::Song& song, std::int64_t position) {
   for (const auto& credit : credits_of(song)) {
     const auto artist = artists_.ensure(row, credit);
     artists_.add_song(row, credit, artist);
+    groups_.touch_artist(artist);
     if (!credit.listed) guests.push_back(artist);
     if (credit.listed && listed == 0) listed = artist;
   }
@@ -144,6 +145,7 @@ Result<void> RowWriter::add_at(const core::Song& song, std::int64_t position) {
   std::optional<std::int64_t> album;
   if (song.album_id()) {
     KADENZA_TRY(album, albums_.add_song(row, listed, guests));
+    groups_.touch_album(*album);
   }
 
   const auto encoded = encode_song(song);
@@ -179,9 +181,11 @@ Result<void> RowWriter::remove(const core::Song& song) {
     const auto artist = find_integer(connection_, "SELECT position FROM artists WHERE id = ?1", credit.id);
     if (!artist) return inconsistent();
     artists_.remove_song(row, credit, *artist);
+    groups_.touch_artist(*artist);
   }
   genres_.remove_song(row);
   if (album) albums_.remove_song(*album);
+  if (album) groups_.touch_album(*album);
   remove_from_song_list(connection_, kAllSongs, *position, writing_.songs);
   Query(connection_, "DELETE FROM songs WHERE position = ?1", *position).run();
   writing_.note_removed(RowKind::kSong, *position);
@@ -200,6 +204,8 @@ Result<bool> RowWriter::repair(const core::Song& song) {
       .run();
   if (connection_.raw().getChanges() == 0) return false;
   index_song_keys(connection_, song, nullptr);
+  if (const auto album = find_integer(connection_, "SELECT album FROM songs WHERE id = ?1", song.id))
+    groups_.touch_album(*album);
   KADENZA_TRY_VOID(set_version(version_of(song)));
   return true;
 }
@@ -233,6 +239,7 @@ Result<void> RowWriter::finish() {
   KADENZA_TRY_VOID(albums_.settle());
   KADENZA_TRY_VOID(artists_.settle());
   KADENZA_TRY_VOID(genres_.settle());
+  groups_.settle();
   for (const auto& [shard, digest] : digests_) {
     Query(connection_, "UPDATE shards SET row_count = ?2, sum = ?3 WHERE shard = ?1", std::int32_t{shard},
           digest.count, std::span(digest.sum))

@@ -11,6 +11,7 @@
 #include "services/catalogue/catalogue.hpp"
 #include "services/catalogue/connection.hpp"
 #include "services/catalogue/genre_rows.hpp"
+#include "services/catalogue/grouping/group_rows.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/writing.hpp"
 
@@ -53,6 +54,7 @@ class RowWriter {
   ArtistRows artists_;
   GenreRows genres_;
   AlbumRows albums_;
+  GroupRows groups_{connection_};
   std::map<std::uint8_t, RowsDigest> digests_;  ///< of the shards that were written to
   Taken taken_;
 };

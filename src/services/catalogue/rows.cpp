@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/catalogue/rows.hpp"
 
+#include "core/folded_names.hpp"
 #include "core/identity.hpp"
 #include "services/catalogue/song_codec.hpp"
 #include "services/catalogue/song_keys.hpp"
@@ -92,6 +93,8 @@ core::Result<Row<core::Album>> read_album(const Query& query) {
   album.original_date = query.text(16);
   album.version = query.text(17);
   album.added_by = query.text(18);
+  album.release_type = static_cast<core::ReleaseType>(static_cast<std::size_t>(query.integer(19)) %
+                                                      core::kReleaseTypeNames.size());
   return row;
 }
 
@@ -114,7 +117,7 @@ core::Genre read_genre(const Query& query) {
 }
 
 std::string genre_key(std::string_view name) {
-  return core::normalise(name);
+  return core::fold_name(name);
 }
 
 }  // namespace kadenza::services::catalogue

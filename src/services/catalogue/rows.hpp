@@ -17,7 +17,9 @@ namespace kadenza::services::catalogue {
   "albums.position, albums.id, albums.title, albums.artist_name, albums.artist_id, albums.year, " \
   "albums.genres, albums.song_count, albums.duration_ms, albums.cover_song, albums.added, "       \
   "albums.sort_title, albums.release_id, albums.compilation, albums.cover, albums.artist_names, " \
-  "albums.original_date, albums.album_version, albums.added_by"
+  "albums.original_date, albums.album_version, albums.added_by, albums.release_type"
+/// As core::Album::original_year().
+#define KADENZA_ORIGINAL_YEAR "coalesce(nullif(CAST(substr(original_date, 1, 4) AS INTEGER), 0), albums.year)"
 #define KADENZA_ARTIST_COLUMNS                                                            \
   "artists.position, artists.id, artists.name, artists.album_count, artists.song_count, " \
   "artists.cover_song, "                                                                  \
@@ -52,7 +54,7 @@ core::Result<void> read_all(Query& query, core::Result<Row<T>> (*reader)(const Q
   return {};
 }
 
-/// The name by which a genre is found: equal for spellings that differ in case or width only.
+/// The name by which a genre is found: equal for all of its spellings.
 std::string genre_key(std::string_view name);
 
 }  // namespace kadenza::services::catalogue

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/attachments.hpp"
+#include "services/catalogue/grouping/group_rows.hpp"
 #include "services/catalogue/legacy_song.hpp"
 #include "services/catalogue/regroup.hpp"
 #include "services/catalogue/row_version.hpp"
@@ -268,11 +269,7 @@ UPDATE album_lists SET newest = albums.added FROM albums
 }
 
 core::Result<void> index_dates_added(Connection& connection) {
-  if (connection.raw().exec("DELETE FROM meta WHERE key = 'regroup'") > 0) {
-    KADENZA_TRY_VOID(regroup(connection));
-  } else {
-    fill_dates_added(connection);
-  }
+  if (!Query(connection, "SELECT 1 FROM meta WHERE key = 'regroup'").step()) fill_dates_added(connection);
   connection.raw().exec(R"sql(
 CREATE INDEX song_lists_recent ON song_lists(list, recency);
 CREATE INDEX songs_without_album ON songs(recency) WHERE album IS NULL;
@@ -295,11 +292,31 @@ core::Result<void> keep_unnamed_audio(Connection& connection) {
   return {};
 }
 
+constexpr const char* kGroups = R"sql(
+ALTER TABLE albums ADD COLUMN title_fold INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE albums ADD COLUMN artist_fold INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE albums ADD COLUMN release_type INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE artists ADD COLUMN fold INTEGER NOT NULL DEFAULT 0;
+CREATE INDEX albums_by_fold ON albums(title_fold, artist_fold);
+CREATE INDEX artists_by_fold ON artists(fold);
+CREATE TABLE group_members(
+  kind INTEGER NOT NULL, id BLOB NOT NULL, lead BLOB NOT NULL, rank INTEGER NOT NULL, first INTEGER NOT NULL,
+  second INTEGER NOT NULL, title_fold INTEGER NOT NULL, artist_fold INTEGER NOT NULL, PRIMARY KEY(kind, id)) WITHOUT ROWID;
+CREATE INDEX group_members_by_lead ON group_members(kind, lead, rank, first, second);
+CREATE INDEX group_members_by_fold ON group_members(title_fold, artist_fold);
+INSERT INTO totals VALUES ('group_changes', 0);
+)sql";
+
+core::Result<void> fill_groups(Connection& connection) {
+  return connection.raw().exec("DELETE FROM meta WHERE key = 'regroup'") > 0 ? regroup(connection)
+                                                                             : index_groups(connection);
+}
+
 struct Step {
   const char* sql;
   core::Result<void> (*then)(Connection&) = nullptr;
 };
-constexpr std::array<Step, 11> kSteps{{{kTables},
+constexpr std::array<Step, 12> kSteps{{{kTables},
                                        {kSuperseded},
                                        {kShardsAndReplacement, fill_shards},
                                        {kDocuments},
@@ -309,7 +326,8 @@ constexpr std::array<Step, 11> kSteps{{{kTables},
                                        {kRetainedAttachments, index_attachments},
                                        {kCredits, request_regroup},
                                        {kDatesAdded, index_dates_added},
-                                       {kHolds, keep_unnamed_audio}}};
+                                       {kHolds, keep_unnamed_audio},
+                                       {kGroups, fill_groups}}};
 
 int version_of(Connection& connection) {
   return connection.raw().execAndGet("PRAGMA user_version").getInt();

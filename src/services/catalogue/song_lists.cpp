@@ -6,7 +6,9 @@
 
 #include "core/check.hpp"
 #include "core/name_cursor.hpp"
+#include "services/catalogue/artist_rows.hpp"
 #include "services/catalogue/catalogue.hpp"
+#include "services/catalogue/grouping/grouped_reads.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/permutation.hpp"
@@ -57,14 +59,16 @@ struct SongList {
 class Filter {
  public:
   explicit Filter(const SongListRequest& request)
-      : from_(request.year_from),
+      : request_(request),
+        from_(request.year_from),
         to_(request.year_to == 0 ? UINT16_MAX : request.year_to),
         without_album_(request.without_album) {
     if (from_ > to_) std::swap(from_, to_);
     years_ = request.year_from != 0 || request.year_to != 0;
     if (request.artist && request.genre) genre_ = genre_key(*request.genre);
   }
-  bool accepts_all() const { return !years_ && !genre_ && !without_album_; }
+  const SongListRequest& request() const { return request_; }
+  bool accepts_all() const { return !request_.grouped && !years_ && !genre_ && !without_album_; }
   bool accepts(const Song& song) const {
     if (without_album_ && !song.tags.album.empty()) return false;
     const auto year = song.tags.year;
@@ -74,6 +78,7 @@ class Filter {
   }
 
  private:
+  const SongListRequest& request_;
   std::uint16_t from_, to_;
   bool without_album_;
   bool years_ = false;
@@ -81,8 +86,9 @@ class Filter {
 };
 
 std::string describe(const SongListRequest& request) {
-  return fmt::format("songs{} {} {} {} {} {} {}", request.without_album ? " without album" : "",
-                     static_cast<int>(request.order), request.seed, request.year_from, request.year_to,
+  return fmt::format("songs{}{} {} {} {} {} {} {}", request.grouped ? " grouped" : "",
+                     request.without_album ? " without album" : "", static_cast<int>(request.order),
+                     request.seed, request.year_from, request.year_to,
                      request.artist ? request.artist->text() : "-",
                      request.genre ? genre_key(*request.genre) : "");
 }
@@ -106,20 +112,32 @@ Result<std::optional<SongList>> find_list(Connection& connection, const SongList
   return SongList{kAllSongs, static_cast<std::uint64_t>(query.integer(0))};
 }
 
-void offer(PageFiller<Song>& filler, const Filter& filter, Song song, const Cursor& here) {
-  if (filter.accepts(song)) {
-    filler.take(std::move(song), here);
-  } else {
-    filler.pass_over(here);
-  }
+/// Whether the request's list has this song.
+bool is_in_list(const Song& song, const SongListRequest& request) {
+  if (request.artist && std::ranges::count(credits_of(song), *request.artist, &Credit::id) == 0) return false;
+  return Filter(request).accepts(song) &&
+         (!request.genre || std::ranges::count(song.tags.genres, genre_key(*request.genre), genre_key) > 0);
 }
 
-Result<Page<Song>> fill(Query& query, PageFiller<Song> filler, const Filter& filter) {
+Result<void> offer(Connection& connection, PageFiller<Song>& filler, const Filter& filter, Song song,
+                   const Cursor& here) {
+  std::optional<Song> shown;
+  if (filter.accepts(song)) shown = std::move(song);
+  if (shown && filter.request().grouped) {
+    KADENZA_TRY(shown, listed_once(connection, std::move(*shown), [&filter](const Song& other) {
+                  return is_in_list(other, filter.request());
+                }));
+  }
+  shown ? filler.take(std::move(*shown), here) : filler.pass_over(here);
+  return {};
+}
+
+Result<Page<Song>> fill(Connection& connection, Query& query, PageFiller<Song> filler, const Filter& filter) {
   bool more = query.step();
   while (more && !filler.full()) {
     KADENZA_TRY(auto row, read_song(query));
     const Cursor here{.value = 0, .id = row.item.id.bytes};
-    offer(filler, filter, std::move(row.item), here);
+    KADENZA_TRY_VOID(offer(connection, filler, filter, std::move(row.item), here));
     more = query.step();
   }
   return filler.finish(more);
@@ -158,14 +176,14 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
   const Filter filter(request);
   if (newest && request.without_album && list.number == kAllSongs) {
     Query query(connection, kSongsWithoutAlbumSql, recency, position);
-    return fill(query, std::move(filler), filter);
+    return fill(connection, query, std::move(filler), filter);
   }
   if (newest) {
     Query query(connection, kNewestSongsSql, list.number, recency, position);
-    return fill(query, std::move(filler), filter);
+    return fill(connection, query, std::move(filler), filter);
   }
   Query query(connection, kSongsByTitleSql, list.number, std::span(title_key), position);
-  return fill(query, std::move(filler), filter);
+  return fill(connection, query, std::move(filler), filter);
 }
 
 /// Positions and ordinals differ between nodes; this order does not, so an app may change nodes while it
@@ -184,7 +202,7 @@ Result<Page<Song>> oldest_first(Connection& connection, const SongListRequest& r
     offset = 0;
   }
   Query query(connection, kOldestSongsSql, stored, id, offset);
-  return fill(query, PageFiller<Song>(name, request.page.limit), Filter(request));
+  return fill(connection, query, PageFiller<Song>(name, request.page.limit), Filter(request));
 }
 
 Result<Page<Song>> by_ordinal(Connection& connection, const SongList& list, const SongListRequest& request,
@@ -200,7 +218,38 @@ Result<Page<Song>> by_ordinal(Connection& connection, const SongList& list, cons
     Query query(connection, kSongByOrdinalSql, list.number, random ? order.at(place) : place);
     if (!query.step()) continue;  // the list has become shorter since its first page
     KADENZA_TRY(auto row, read_song(query));
-    offer(filler, filter, std::move(row.item), next.cursor());
+    KADENZA_TRY_VOID(offer(connection, filler, filter, std::move(row.item), next.cursor()));
+  }
+  return filler.finish(next.place < next.size);
+}
+
+/// Each spelling of an artist has a list of its own, so each page sorts them all.
+Result<Page<Song>> of_all_spellings(Connection& connection, const std::vector<Row<core::Artist>>& spellings,
+                                    const SongListRequest& request, const std::string& name) {
+  std::string lists;
+  for (const auto& artist : spellings)
+    lists += fmt::format("{}{}", lists.empty() ? '[' : ',', songs_of_artist(artist.position));
+  lists += ']';
+  std::vector<core::SongId> ids;
+  for (Query rows(
+           connection,
+           "SELECT coalesce(m.lead, songs.id) AS shown FROM json_each(?1) CROSS JOIN song_lists ON list = "
+           "value "
+           "CROSS JOIN songs USING (position) LEFT JOIN group_members AS m ON kind = 0 AND m.id = songs.id "
+           "GROUP BY shown ORDER BY iif(?2, min(songs.title_key), -min(songs.recency)), shown",
+           lists, std::int32_t{request.order == SongListRequest::Order::kTitle});
+       rows.step();)
+    ids.push_back(rows.id<core::SongId>(0));
+  KADENZA_TRY(auto next, RandomPlace::of(request.page, name, ids.size()));
+  const Permutation order(request.seed, next.size);
+  PageFiller<Song> filler(name, request.page.limit);
+  const Filter filter(request);
+  while (next.place < next.size && !filler.full()) {
+    const auto place = request.order == SongListRequest::Order::kRandom ? order.at(next.place) : next.place;
+    ++next.place;
+    if (place >= ids.size()) continue;
+    KADENZA_TRY(auto song, find_song(connection, ids[place]));
+    if (song) KADENZA_TRY_VOID(offer(connection, filler, filter, std::move(*song), next.cursor()));
   }
   return filler.finish(next.place < next.size);
 }
@@ -221,6 +270,10 @@ Result<Page<Song>> Catalogue::songs(const SongListRequest& request) const {
     Page<Song> page;
     KADENZA_TRY(const auto list, find_list(connection, request));
     if (!list) return {};
+    if (request.grouped && request.artist && !core::name_in_cursor(request.page.cursor)) {
+      KADENZA_TRY(const auto spellings, spellings_of(connection, *request.artist));
+      if (!spellings.empty()) return of_all_spellings(connection, spellings, request, name);
+    }
     if (request.order == SongListRequest::Order::kStable && list->number == kAllSongs)
       return oldest_first(connection, request, name);
     const bool random = request.order == SongListRequest::Order::kRandom;

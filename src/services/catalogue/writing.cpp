@@ -9,6 +9,7 @@
 
 #include "core/date_added.hpp"
 #include "services/catalogue/row_version.hpp"
+#include "services/catalogue/rows.hpp"
 #include "services/catalogue/sort_key.hpp"
 
 namespace kadenza::services::catalogue {
@@ -98,7 +99,8 @@ void remove_from_song_list(Connection& connection, std::int64_t list, std::int64
 void add_to_album_list(Connection& connection, std::int64_t genre, std::int64_t album, std::int64_t ordinal) {
   Query(
       connection,
-      "INSERT INTO album_lists SELECT ?1, albums.position, ?3, albums.added, albums.year, albums.title_key, "
+      "INSERT INTO album_lists SELECT ?1, albums.position, ?3, albums.added, " KADENZA_ORIGINAL_YEAR
+      ", albums.title_key, "
       "artists.name_key FROM albums JOIN artists ON artists.position = albums.artist WHERE albums.position = "
       "?2",
       genre, album, ordinal)

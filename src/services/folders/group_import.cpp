@@ -460,6 +460,7 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
     rewritten = outcome.song.audio == opened.audio();
   }
   count(outcome, moved, rewritten);
+  scan_.note_new_song(outcome, file);
   KnownFile known;
   known.stamp = file.stamp;
   for (const core::PreviousFile& was : previous) {
@@ -522,6 +523,7 @@ Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, core::Diges
     if (!track->error) outcome = co_await add_track(file, image, *track);
     if (outcome) {
       count(*outcome, false, false);
+      scan_.note_new_song(*outcome, file);
       known.songs.push_back(std::move(outcome->source));
       continue;
     }

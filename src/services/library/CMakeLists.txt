@@ -10,7 +10,7 @@ kadenza_library(kadenza_services_scrub COLD
   LINK kadenza_core)
 
 kadenza_library(kadenza_services_editing COLD
-  SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/reference_editing.cpp
+  SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editions.cpp editing/editor.cpp editing/filed_upload.cpp editing/reference_editing.cpp
           editing/received_file.cpp editing/upload_plan.cpp
           editing/conflicts.cpp editing/joined_rows.cpp editing/maintenance.cpp editing/matching.cpp copy_count.cpp
           health_check.cpp holds/alternates.cpp holds/expiry.cpp holds/folder_holds.cpp holds/held_copy_counter.cpp

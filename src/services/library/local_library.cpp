@@ -467,4 +467,33 @@ core::Task<Result<core::LibraryTotals>> LocalLibrary::totals(core::Deadline dead
                              [this] { return parts_->catalogue.totals(); });
 }
 
+core::Task<Result<std::shared_ptr<const core::Groups>>> LocalLibrary::groups(core::Deadline deadline) {
+  auto work = [this] { return parts_->catalogue.groups(); };
+  co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
+}
+
+core::Task<Result<core::AlbumDetail>> LocalLibrary::grouped_album(core::AlbumId id, core::Deadline deadline) {
+  return available_album(id, {}, deadline);
+}
+
+core::Task<Result<core::AlbumDetail>> LocalLibrary::available_album(
+    core::AlbumId id, std::function<bool(const core::NodeId&)> is_offline, core::Deadline deadline) {
+  auto work = [this, id, is_offline = std::move(is_offline)] {
+    return parts_->catalogue.grouped_album(id, is_offline);
+  };
+  co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
+}
+
+core::Task<Result<core::ArtistDetail>> LocalLibrary::grouped_artist(core::ArtistId id,
+                                                                    core::Deadline deadline) {
+  auto work = [this, id] { return parts_->catalogue.grouped_artist(id); };
+  co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
+}
+
+core::Task<Result<core::Page<core::Artist>>> LocalLibrary::artist_list(core::ArtistListRequest request,
+                                                                       core::Deadline deadline) {
+  auto work = [this, request = std::move(request)] { return parts_->catalogue.artist_list(request); };
+  co_return co_await in_turn(*parts_, parts_->lists, deadline, std::move(work));
+}
+
 }  // namespace kadenza::services::library

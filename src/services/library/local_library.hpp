@@ -135,6 +135,16 @@ class LocalLibrary final : public core::MusicLibrary {
   core::Task<core::Result<core::ArtistDetail>> artist(core::ArtistId id, core::Deadline deadline) override;
   core::Task<core::Result<core::Page<core::Genre>>> genres(core::PageRequest page,
                                                            core::Deadline deadline) override;
+  core::Task<core::Result<std::shared_ptr<const core::Groups>>> groups(core::Deadline deadline) override;
+  core::Task<core::Result<core::AlbumDetail>> grouped_album(core::AlbumId id,
+                                                            core::Deadline deadline) override;
+  core::Task<core::Result<core::ArtistDetail>> grouped_artist(core::ArtistId id,
+                                                              core::Deadline deadline) override;
+  core::Task<core::Result<core::Page<core::Artist>>> artist_list(core::ArtistListRequest request,
+                                                                 core::Deadline deadline) override;
+  /// As Catalogue::grouped_album().
+  core::Task<core::Result<core::AlbumDetail>> available_album(
+      core::AlbumId id, std::function<bool(const core::NodeId&)> is_offline, core::Deadline deadline);
   core::Task<core::Result<core::LibraryTotals>> totals(core::Deadline deadline) override;
   core::Task<core::Result<core::LookupResult>> lookup(core::LookupRequest request,
                                                       core::Deadline deadline) override;

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/features.hpp"
+#include "core/groups.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/song_table.hpp"
 #include "services/listeners/stored_listeners.hpp"
@@ -270,7 +271,11 @@ Task<Result<void>> StoredListeners::add_base_counts(Principal who, std::vector<c
 Task<Result<core::Selection>> StoredListeners::select(Principal who, core::SelectionRequest request,
                                                       Deadline deadline) {
   KADENZA_CO_TRY(const auto current, co_await annotations_.current(who, false, deadline));
-  const auto items = ranked(*current.snapshot, request);
+  auto groups = std::make_shared<const core::Groups>();
+  if (request.grouped) {
+    KADENZA_CO_TRY(groups, co_await library_.groups(deadline));
+  }
+  const auto items = ranked(*core::across_groups(current.snapshot, groups), request);
   const auto is_ranked = [&](const AnnotatedItem& one) {
     return rank_of(one.annotation, request.order).first != 0;
   };
@@ -283,11 +288,12 @@ Task<Result<core::Selection>> StoredListeners::select(Principal who, core::Selec
   for (std::size_t begin = 0; begin < items.size() && seen.size() < wanted;) {
     const auto count = std::min({items.size() - begin, wanted - seen.size(), kLookupBatch});
     core::LookupRequest lookup;
+    lookup.grouped = request.grouped;
     for (std::size_t i = 0; i < count; ++i) add_to_lookup(lookup, items[begin + i].item);
     KADENZA_CO_TRY(auto found, co_await library_.lookup(std::move(lookup), deadline));
     for (std::size_t i = 0; i < count; ++i) {
       const auto item = current_ref(found, request.kind, i);
-      if (item && *item != items[begin + i].item) {
+      if (item && *item != items[begin + i].item && groups->group_of(items[begin + i].item).empty()) {
         retired.push_back(items[begin + i]);
         successors.push_back(*item);
       }

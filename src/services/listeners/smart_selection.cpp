@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <iterator>
 #include <limits>
+#include <map>
 #include <numeric>
 #include <optional>
 #include <string_view>
@@ -15,6 +16,7 @@
 
 #include <fmt/format.h>
 
+#include "core/folded_names.hpp"
 #include "core/sha256.hpp"
 #include "rules/smart/nsp.hpp"
 
@@ -55,6 +57,26 @@ bool is_negation(smart::Operator op) {
   using enum smart::Operator;
   return op == kIsNot || op == kNotContains || op == kNotInTheLast || op == kNotInPlaylist ||
          op == kIsMissing;
+}
+
+/// Whether one of the genres in an entry of SongColumns::texts() has the rule's text in another spelling, as
+/// whole words.
+bool has_spelling_of(std::string_view genres, const smart::Rule& rule) {
+  using enum smart::Operator;
+  const auto wanted = core::fold_name(rule.text);
+  const bool whole = rule.op == kIs || rule.op == kIsNot;
+  for (; genres.size() > 1; genres.remove_prefix(genres.find('\n', 1))) {
+    const auto words = core::folded_words(genres.substr(1, genres.find('\n', 1) - 1));
+    for (std::size_t first = 0; first < words.size() && (first == 0 || (!whole && rule.op != kStartsWith));
+         ++first) {
+      std::string part;
+      for (std::size_t last = first; last < words.size() && part.size() < wanted.size(); ++last) {
+        part += words[last];
+        if (part == wanted && (last + 1 == words.size() || (!whole && rule.op != kEndsWith))) return true;
+      }
+    }
+  }
+  return false;
 }
 
 /// What to find in SongColumns::texts(). Spaces at the ends count: "The " does not start "Them".
@@ -215,6 +237,14 @@ class SongSelector {
       const auto& texts = columns_.texts(*rule.field);
       if (presence) return kept(rows, rule, [&](std::size_t i) { return texts[rows[i]] != "\n\n"; });
       const auto pattern = text_pattern(rule);
+      if (rule.field == smart::find_field("genre")) {
+        std::map<std::string_view, bool> matches;
+        return kept(rows, rule, [&](std::size_t i) {
+          const auto [known, is_new] = matches.try_emplace(texts[rows[i]]);
+          if (is_new) known->second = known->first.contains(pattern) || has_spelling_of(known->first, rule);
+          return known->second;
+        });
+      }
       return kept(rows, rule, [&](std::size_t i) { return texts[rows[i]].contains(pattern); });
     }
     const auto values = numbers(*rule.field, rows);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "views/batches.hpp"
+#include "views/grouping.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
 #include "views/json.hpp"
@@ -67,6 +68,8 @@ Reply apply_mark(Environment& environment, Request& request, std::optional<bool>
   KADENZA_CO_TRY(marks[0].item, item_argument(request));
   marks[0].starred = starred;
   marks[0].rating = rating;
+  KADENZA_CO_TRY(const auto groups, co_await environment.library.groups(request.deadline));
+  marks = groups->spread(std::move(marks));
   KADENZA_CO_TRY_VOID(
       co_await environment.listeners->mark(caller(request), std::move(marks), request.deadline));
   co_return no_content();
@@ -115,7 +118,9 @@ Reply get_annotations(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto mine, co_await environment.listeners->current_annotations(caller(request), false,
                                                                                       request.deadline));
   KADENZA_CO_TRY(const auto played, request.number("played", 0, UINT32_MAX, UINT32_MAX));
-  auto all = mine->all();
+  KADENZA_CO_TRY(const bool grouped, flag_of(request, "grouped"));
+  KADENZA_CO_TRY(const auto groups, co_await groups_if(grouped, environment.library, request.deadline));
+  auto all = core::across_groups(mine, groups)->all();
   if (played < all.size()) keep_top_played(all, played);
   JsonWriter json;
   json.begin_object();
@@ -142,6 +147,7 @@ Result<core::SelectionRequest> selection_request(const Request& request) {
   selection.order = order->second;
   KADENZA_TRY(selection.offset, request.number("offset", 0, UINT32_MAX, 0));
   KADENZA_TRY(selection.limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
+  KADENZA_TRY(selection.grouped, flag_of(request, "grouped"));
   return selection;
 }
 
@@ -149,7 +155,10 @@ Reply get_selection(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto wanted, selection_request(request));
   KADENZA_CO_TRY(const auto selection,
                  co_await environment.listeners->select(caller(request), wanted, request.deadline));
-  const auto mine = co_await environment.listeners->annotations(caller(request), request.deadline);
+  KADENZA_CO_TRY(const auto groups,
+                 co_await groups_if(wanted.grouped, environment.library, request.deadline));
+  auto mine = co_await environment.listeners->annotations(caller(request), request.deadline);
+  mine = core::across_groups(mine, groups);
   JsonWriter json;
   json.begin_object().key("items").begin_array();
   write_annotated(json, selection.songs, *mine);
@@ -236,7 +245,7 @@ Reply get_top(Environment& environment, Request& request) {
 std::vector<Route> annotation_routes() {
   using enum Access;
   using http::verb;
-  const std::vector<std::string_view> paged{"order", "offset", "limit"};
+  const std::vector<std::string_view> paged{"order", "offset", "limit", "grouped"};
   return {
       {verb::put, "/api/v1/songs/{id}/star", kLogIn, handle<set_star>, {}},
       {verb::delete_, "/api/v1/songs/{id}/star", kLogIn, handle<set_star>, {}},
@@ -247,7 +256,7 @@ std::vector<Route> annotation_routes() {
       {verb::put, "/api/v1/songs/{id}/rating", kLogIn, handle<put_rating>, {}},
       {verb::put, "/api/v1/albums/{id}/rating", kLogIn, handle<put_rating>, {}},
       {verb::put, "/api/v1/artists/{id}/rating", kLogIn, handle<put_rating>, {}},
-      {verb::get, "/api/v1/me/annotations", kLogIn, handle<get_annotations>, {"played"}},
+      {verb::get, "/api/v1/me/annotations", kLogIn, handle<get_annotations>, {"played", "grouped"}},
       {verb::get, "/api/v1/me/songs", kLogIn, handle<get_selection>, paged},
       {verb::get, "/api/v1/me/albums", kLogIn, handle<get_selection>, paged},
       {verb::get, "/api/v1/me/artists", kLogIn, handle<get_selection>, paged},

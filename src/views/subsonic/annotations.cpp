@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "views/batches.hpp"
+#include "views/grouping.hpp"
 #include "views/plays.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
@@ -34,14 +35,16 @@ template <bool starred>
 Outcome set_stars(Call& call) {
   KADENZA_CO_TRY(auto marks, star_marks(call, starred));
   if (starred) KADENZA_CO_TRY_VOID(co_await drop_missing(call.environment, marks, call.deadline()));
-  co_return co_await call.listeners().mark(call.who(), std::move(marks), call.deadline());
+  KADENZA_CO_TRY(const auto groups, co_await groups_if(call.wants_groups(), call.library(), call.deadline()));
+  co_return co_await call.listeners().mark(call.who(), groups->spread(std::move(marks)), call.deadline());
 }
 
 Outcome set_rating(Call& call) {
   KADENZA_CO_TRY(const auto item, required_item(call));
   KADENZA_CO_TRY(const auto rating, call.integer("rating", std::nullopt, 5));
   std::vector<core::Mark> marks{{item, {}, static_cast<std::uint8_t>(rating), {}}};
-  co_return co_await call.listeners().mark(call.who(), std::move(marks), call.deadline());
+  KADENZA_CO_TRY(const auto groups, co_await groups_if(call.wants_groups(), call.library(), call.deadline()));
+  co_return co_await call.listeners().mark(call.who(), groups->spread(std::move(marks)), call.deadline());
 }
 
 /// The protocol asks for milliseconds, but some apps send seconds. None for an unset clock.

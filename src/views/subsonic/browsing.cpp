@@ -26,7 +26,7 @@ Outcome write_index(Call& call, View view) {
   KADENZA_CO_TRY(const auto unknown, co_await unknown_albums(call, std::nullopt));
   co_await load_covers(call, artists);
   std::set<core::ArtistId> with_unknown_album;
-  for (const auto& detail : unknown) with_unknown_album.insert(detail.album.artist_id);
+  for (const auto& detail : unknown) with_unknown_album.insert(call.shown(detail.album.artist_id));
   std::map<std::string, std::vector<core::Artist>> by_letter;
   for (auto& artist : artists) {
     if (with_unknown_album.contains(artist.id)) artist.album_count += 1;

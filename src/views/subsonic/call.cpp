@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/subsonic/call.hpp"
 
+#include <memory>
 #include <utility>
 
 #include <boost/beast/core/string.hpp>
+
+#include "views/grouping.hpp"
 
 namespace kadenza::views::subsonic {
 
@@ -13,10 +16,23 @@ bool Call::names_another_user() const {
 }
 
 core::Task<core::Result<core::Semaphore::Permit>> Call::begin_list() {
-  annotations = co_await listeners().annotations(who(), deadline());
+  auto own = co_await listeners().annotations(who(), deadline());
+  KADENZA_CO_TRY_VOID(co_await annotate(std::move(own)));
   auto permit = co_await environment.budgets.queries.acquire(deadline() - environment.clock.now());
   if (!permit) co_return std::unexpected(overloaded());
   co_return std::move(*permit);
+}
+
+bool Call::wants_groups() const {
+  return profile_of(environment, who()).contains(core::kGroupedField);
+}
+
+core::Task<core::Result<void>> Call::annotate(std::shared_ptr<const core::Annotations> own) {
+  if (!groups && wants_groups()) {
+    KADENZA_CO_TRY(groups, co_await library().groups(deadline()));
+  }
+  annotations = groups ? core::across_groups(std::move(own), groups) : std::move(own);
+  co_return core::Result<void>();
 }
 
 }  // namespace kadenza::views::subsonic

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/error.hpp"
+#include "core/groups.hpp"
 #include "core/listeners.hpp"
 #include "core/semaphore.hpp"
 #include "core/task.hpp"
@@ -38,6 +39,15 @@ struct Call : Parameters {
   /// These two are filled by resolve_folders(). No folders means the whole library.
   std::vector<std::shared_ptr<const core::FolderTree>> folders = {};
   OpenDirectory directory = {};  ///< null unless `id` is a directory's
+  /// Set by begin_list() if the account wants groups. A music folder's lists show its own files.
+  std::shared_ptr<const core::Groups> groups = {};
+
+  bool wants_groups() const;
+  bool is_grouped() const { return groups && folders.empty(); }
+  template <class Id>
+  Id shown(const Id& id) const {
+    return is_grouped() ? groups->lead(id) : id;
+  }
 
   core::MusicLibrary& library() const { return environment.library; }
   core::Listeners& listeners() const { return *environment.listeners; }
@@ -47,6 +57,8 @@ struct Call : Parameters {
 
   /// Whether the parameter `username` is given and is not the caller.
   bool names_another_user() const;
+  /// Sets `groups`, and `annotations` across them.
+  core::Task<core::Result<void>> annotate(std::shared_ptr<const core::Annotations> own);
   /// Loads `annotations` and takes a query permit. Done before the handler for Kind::kList.
   core::Task<core::Result<core::Semaphore::Permit>> begin_list();
 };

@@ -90,7 +90,9 @@ core::Task<core::Result<std::vector<core::AlbumDetail>>> unknown_albums(
 }
 
 core::Task<core::Result<core::AlbumDetail>> find_album(const Call& call, core::AlbumId id) {
-  auto detail = co_await call.library().album(id, call.deadline());
+  auto reading = call.is_grouped() ? call.library().grouped_album(id, call.deadline())
+                                   : call.library().album(id, call.deadline());
+  auto detail = co_await std::move(reading);
   if (detail || detail.error().code != core::Errc::kNotFound) co_return detail;
   const core::ArtistId artist{id.bytes};
   auto unknown = co_await unknown_albums(call, artist);
@@ -104,12 +106,14 @@ core::Task<core::Result<core::AlbumDetail>> find_album(const Call& call, core::A
 }
 
 core::Task<core::Result<core::ArtistDetail>> find_artist(const Call& call, core::ArtistId id) {
-  KADENZA_CO_TRY(auto detail, co_await call.library().artist(id, call.deadline()));
+  auto reading = call.is_grouped() ? call.library().grouped_artist(id, call.deadline())
+                                   : call.library().artist(id, call.deadline());
+  KADENZA_CO_TRY(auto detail, co_await std::move(reading));
   KADENZA_CO_TRY(auto unknown, co_await unknown_albums(call, detail.artist.id));
   // Guest appearances would put whole compilations among an artist's albums, so they only fill an empty page.
   if (detail.albums.empty()) detail.albums = std::move(detail.appears_on);
   for (auto& album : unknown) {
-    if (album.album.artist_id == detail.artist.id || detail.artist.album_count == 0)
+    if (call.shown(album.album.artist_id) == detail.artist.id || detail.artist.album_count == 0)
       detail.albums.push_back(std::move(album.album));
   }
   detail.artist.album_count = static_cast<std::uint32_t>(detail.albums.size());
@@ -129,6 +133,7 @@ core::Task<core::Result<SongsById>> find_songs(const Call& call, std::vector<cor
 
 core::Task<core::Result<std::vector<core::Song>>> list_songs(const Call& call, core::SongListRequest request,
                                                              Window window) {
+  request.grouped = call.is_grouped();
   auto fetch = [&call, request](const core::PageRequest& page) mutable {
     request.page = page;
     return call.library().songs(request, call.deadline());
@@ -140,6 +145,7 @@ core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
                                                                core::AlbumListRequest request,
                                                                Window window) {
   using enum core::AlbumListRequest::Order;
+  request.grouped = call.is_grouped();
   auto fetch = [&call, &request](const core::PageRequest& page) {
     request.page = page;
     return call.library().albums(request, call.deadline());
@@ -173,7 +179,9 @@ core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
   std::uint64_t skipped = 0;
   if (albums.empty()) {
     KADENZA_CO_TRY(const auto totals, co_await call.library().totals(call.deadline()));
-    skipped = window.offset - std::min<std::uint64_t>(window.offset, totals.albums);
+    skipped = window.offset -
+              std::min<std::uint64_t>(window.offset,
+                                      totals.albums - (request.grouped ? call.groups->hidden_albums() : 0));
   }
   KADENZA_CO_TRY(auto unknown, co_await unknown_albums(call, std::nullopt));
   for (auto i = skipped; i < unknown.size() && albums.size() < window.count; ++i)
@@ -183,7 +191,7 @@ core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
 
 core::Task<core::Result<std::vector<core::Artist>>> list_artists(const Call& call, Window window) {
   auto fetch = [&call](const core::PageRequest& page) {
-    return call.library().artists(page, call.deadline());
+    return call.library().artist_list({page, call.is_grouped()}, call.deadline());
   };
   return read_window<core::Artist>(window, fetch, &call);
 }

@@ -152,14 +152,19 @@ void write_annotation(Call& call, const core::ItemRef& item) {
 void write_song(Call& call, const core::Song& song, const std::optional<SongPlace>& place) {
   Document& out = call.out;
   const core::Tags& tags = song.tags;
-  const std::string album_id = to_text(album_of(song));
-  const std::string artist_id = to_text(song.artist_id());
+  const std::string album_id = to_text(call.shown(album_of(song)));
+  const std::string artist_id = to_text(call.shown(song.artist_id()));
+  const auto copies = call.is_grouped() && !place ? call.groups->group_of(core::ItemRef::of(song.id))
+                                                  : std::span<const core::Groups::Member>();
   out.set("id", song.id.text()).set("parent", place ? place->parent : album_id);
   out.set("isDir", false).set("title", tags.title);
   out.set("album", tags.album.empty() ? kUnknownAlbum : std::string_view(tags.album))
       .set("artist", tags.artist);
-  out.set("albumId", album_id).set("artistId", artist_id).set_if_known("track", tags.track);
-  out.set_if_known("discNumber", tags.disc).set_if_known("year", tags.year);
+  out.set("albumId", album_id)
+      .set("artistId", artist_id)
+      .set_if_known("track", copies.empty() ? tags.track : copies.front().track);
+  out.set_if_known("discNumber", copies.empty() ? tags.disc : copies.front().disc)
+      .set_if_known("year", tags.year);
   if (!tags.genres.empty()) out.set("genre", tags.genres.front());
   if (song.cover) out.set("coverArt", cover_art_id(song.id.text(), *song.cover));
   out.set("size", song.size).set("contentType", core::content_type(song.properties.format));
@@ -177,7 +182,7 @@ void write_song(Call& call, const core::Song& song, const std::optional<SongPlac
 
 void write_album(Call& call, const core::Album& album, View view) {
   Document& out = call.out;
-  const std::string artist_id = to_text(album.artist_id);
+  const std::string artist_id = to_text(call.shown(album.artist_id));
   out.set("id", to_text(album.id));
   if (view == View::kTags) {
     out.set("name", album.title);

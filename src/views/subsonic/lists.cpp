@@ -76,7 +76,8 @@ Outcome get_album_list(Call& call) {
   std::vector<core::Album> albums;
   if (const auto order = personal_order(type)) {
     const auto read = call.folders.empty() ? window : kWholeList;
-    const core::SelectionRequest request{core::ItemKind::kAlbum, *order, read.offset, read.count};
+    const core::SelectionRequest request{core::ItemKind::kAlbum, *order, read.offset, read.count,
+                                         call.is_grouped()};
     KADENZA_CO_TRY(auto selection, co_await call.listeners().select(call.who(), request, call.deadline()));
     albums = std::move(selection.albums);
     keep_in_folders(call, albums, {window.offset - read.offset, window.count});
@@ -151,10 +152,12 @@ void stream_songs(Call& call, std::string_view name, std::vector<core::SongId> s
 template <View view>
 Outcome get_starred(Call& call) {
   // Apps replace their favourites with this list, so it must not lag behind.
-  KADENZA_CO_TRY(call.annotations,
+  KADENZA_CO_TRY(const auto own,
                  co_await call.listeners().current_annotations(call.who(), false, call.deadline()));
+  KADENZA_CO_TRY_VOID(co_await call.annotate(own));
   call.out.object(view == View::kTags ? "starred2" : "starred");
   core::SelectionRequest request;
+  request.grouped = call.is_grouped();
   request.kind = core::ItemKind::kArtist;
   KADENZA_CO_TRY(auto starred, co_await call.listeners().select(call.who(), request, call.deadline()));
   keep_in_folders(call, starred.artists);
@@ -165,6 +168,7 @@ Outcome get_starred(Call& call) {
   keep_in_folders(call, starred.albums);
   write_albums(call, "album", starred.albums, view);
   if (auto songs = starred_songs(*call.annotations); songs.size() > core::kPlaylistSongsMax) {
+    std::erase_if(songs, [&call](const core::SongId& id) { return call.shown(id) != id; });
     stream_songs(call, "song", std::move(songs));
     co_return core::Result<void>();
   }

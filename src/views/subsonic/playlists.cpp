@@ -77,7 +77,8 @@ Outcome create_playlist(Call& call) {
     KADENZA_CO_TRY(playlist,
                    co_await call.listeners().create_playlist(call.who(), std::move(edit), call.deadline()));
   }
-  call.annotations = co_await call.listeners().annotations(call.who(), call.deadline());
+  auto own = co_await call.listeners().annotations(call.who(), call.deadline());
+  KADENZA_CO_TRY_VOID(co_await call.annotate(std::move(own)));
   write_playlist(call, playlist);
   co_return core::Result<void>();
 }

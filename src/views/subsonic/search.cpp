@@ -5,9 +5,11 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "core/grouped_search.hpp"
 #include "views/partial_reason.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
@@ -78,11 +80,19 @@ core::Task<core::Result<Hits>> find_hits(const Call& call, std::string query, Se
   request.query = std::move(query);
   request.artists = end_of(call, windows.artists, core::kPageLimitMax);
   request.albums = end_of(call, windows.albums, core::kPageLimitMax);
+  if (call.is_grouped()) {  // a short page would look like the last
+    for (auto* count : {&request.artists, &request.albums})
+      *count = std::min(2 * *count, core::kPageLimitMax);
+  }
   const std::uint32_t songs_end = end_of(call, windows.songs, kSearchResultsMax);
   Hits hits;
+  std::set<core::SongId> seen;
   for (std::uint32_t read = 0;;) {
     request.songs = std::min(songs_end - read, core::kPageLimitMax);
-    KADENZA_CO_TRY(auto results, co_await call.library().search(request, call.deadline()));
+    auto searching = call.is_grouped() ? core::grouped_search(call.library(), request, call.deadline())
+                                       : call.library().search(request, call.deadline());
+    KADENZA_CO_TRY(auto results, co_await std::move(searching));
+    std::erase_if(results.songs, [&seen](const auto& match) { return !seen.insert(match.item.id).second; });
     if (results.partial) hits.partial = results.reason;
     take_matches(call, results.artists, windows.artists, hits.artists);
     take_matches(call, results.albums, windows.albums, hits.albums);

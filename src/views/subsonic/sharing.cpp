@@ -74,7 +74,8 @@ Outcome create_share(Call& call) {
   std::vector<core::Share> created(1);
   KADENZA_CO_TRY(created[0], co_await call.listeners().create_share(call.who(), std::move(items),
                                                                     std::move(settings), call.deadline()));
-  call.annotations = co_await call.listeners().annotations(call.who(), call.deadline());
+  auto own = co_await call.listeners().annotations(call.who(), call.deadline());
+  KADENZA_CO_TRY_VOID(co_await call.annotate(std::move(own)));
   co_return co_await write_shares(call, std::move(created));
 }
 

@@ -12,6 +12,7 @@
 #include "core/attachments.hpp"
 #include "core/date_added.hpp"
 #include "core/identity.hpp"
+#include "services/library/editing/editions.hpp"
 #include "services/library/holds/alternates.hpp"
 
 namespace kadenza::services::library {
@@ -175,6 +176,11 @@ Editor::Songs Editor::amend(std::vector<Song> songs, Correction correction, core
 }
 
 Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, bool of_album) {
+  if (of_album && !values.contains("album_qualifier")) {
+    KADENZA_CO_TRY(auto qualified, co_await with_free_edition(*editing_, songs.front(),
+                                                              values_for_album_song(values, songs.front())));
+    values.insert(qualified.extract("album_qualifier"));
+  }
   std::set<std::pair<core::SongId, core::TrackPosition>> aliases;
   for (auto& song : songs) {
     auto own = of_album ? values_for_album_song(values, song) : values;

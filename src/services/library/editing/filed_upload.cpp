@@ -13,6 +13,7 @@
 #include "services/library/cue_tracks.hpp"
 #include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/conflicts.hpp"
+#include "services/library/editing/editions.hpp"
 #include "services/library/editing/matching.hpp"
 #include "services/library/editing/received_file.hpp"
 #include "services/library/file_references.hpp"
@@ -89,6 +90,7 @@ class UploadExecutor {
   Done release_replaced(Song replaced, Displaced displaced);
   Done reconcile();
   Done update(core::TagValues differences);
+  Done supplement(core::TagValues values);
   Task<Result<Whereabouts>> keep();
   Done store_again(ReceivedFile& file);
   Done store_folder_file();
@@ -289,8 +291,13 @@ UploadExecutor::Done UploadExecutor::reconcile() {
     KADENZA_CO_TRY(row_, co_await refreshed_row(editing_, row_, overrides_.receipt, deadline_));
   }
   const bool upgraded = plan_audio(request_, row_) == AudioStep::kUpgrade;
+  const bool is_second = is_second_persons(request_, row_, editing_.replication.node());
   if (upgraded) KADENZA_CO_TRY_VOID(co_await replace(displaced_));
-  const auto tags = plan_tags(request_, row_, upgraded);
+  auto tags = plan_tags(request_, row_, upgraded);
+  if (is_second) {
+    tags.apply = false;
+    KADENZA_CO_TRY_VOID(co_await supplement(plan_additions(request_, row_)));
+  }
   const bool differs = !tags.differences.empty();
   Result<void> applied;
   if (tags.apply) applied = co_await update(tags.differences);
@@ -308,6 +315,15 @@ UploadExecutor::Done UploadExecutor::reconcile() {
   co_return Result<void>();
 }
 
+UploadExecutor::Done UploadExecutor::supplement(core::TagValues values) {
+  if (values.empty()) co_return Result<void>();
+  auto row = with_amendments(editing_, row_, values);
+  if (!check_storable(row)) co_return Result<void>();
+  if (values.contains(std::string(core::kLyricsField))) KADENZA_CO_TRY_VOID(co_await store_lyrics());
+  row_ = std::move(row);
+  co_return co_await publish_row(row_);
+}
+
 UploadExecutor::Done UploadExecutor::update(core::TagValues differences) {
   KADENZA_CO_TRY_VOID(check_permission(row_, request_.by()));
   auto cover = differences.extract(std::string(core::kCoverField));
@@ -315,6 +331,7 @@ UploadExecutor::Done UploadExecutor::update(core::TagValues differences) {
   // A new name must not merge the album with another release of that name.
   if (differences.contains("album") && !upload_.tags.album_qualifier.empty())
     differences.emplace("album_qualifier", upload_.tags.album_qualifier);
+  KADENZA_CO_TRY(differences, co_await with_free_edition(editing_, row_, std::move(differences)));
   auto amending = overrides_.follow ? qualified_retag(editing_, row_, differences)
                                     : tag_amendments(editing_, row_, differences, true);
   KADENZA_CO_TRY(auto values, co_await std::move(amending));

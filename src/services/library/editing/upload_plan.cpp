@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/library/editing/upload_plan.hpp"
 
+#include <algorithm>
+
 #include "core/base32.hpp"
+#include "core/folded_names.hpp"
 #include "services/formats/song_limits.hpp"
 #include "services/library/editing/matching.hpp"
 
@@ -118,6 +121,39 @@ Keeping plan_keeping(const UploadRequest& request, const Song& row, StoredAudio 
   if (stored == StoredAudio::kLost && (!folder_only || row.missing) && request.may_change(row))
     return Keeping::kReplaceLost;
   return request.has_holds ? Keeping::kAsAlternate : Keeping::kSkipOtherAudio;
+}
+
+bool is_second_persons(const UploadRequest& request, const Song& row,
+                       const std::optional<core::NodeId>& self) {
+  if (request.overrides.update || request.overrides.replace || !request.extended || row.removed ||
+      row.missing)
+    return false;
+  // A retag of a known file is an edit, by whoever may make it.
+  if (earlier_file(row, request.overrides) != nullptr) return !request.may_change(row);
+  return (!row.owner.empty() && row.owner != request.upload.owner) ||
+         (request.sender == Sender::kFolder && row.source && row.source != self);
+}
+
+core::TagValues plan_additions(const UploadRequest& request, const Song& row) {
+  const Song& upload = request.upload;
+  if (request.sender == Sender::kClient && !core::have_same_audio(row, upload) &&
+      request.overrides.match == core::Matching::kNames)
+    return {};
+  const auto* earlier = earlier_file(row, request.overrides);
+  auto tags = row.tags;
+  if (earlier == nullptr || !earlier->tags.has("genres", core::find_tag_field("genres")->get(upload.tags))) {
+    for (const std::string& genre : upload.tags.genres) {
+      const auto lacks = [folded = core::fold_name(genre)](const core::Tags& known) {
+        return std::ranges::count(known.genres, folded, core::fold_name) == 0;
+      };
+      if (tags.genres.size() < core::kTagListMax && lacks(tags) && lacks(core::as_stored(row).tags))
+        tags.genres.push_back(genre);
+    }
+  }
+  auto values = core::changed_tags(row.tags, tags);
+  if (upload.lyrics && !row.lyrics && core::find_amendment(row, core::kLyricsField) == nullptr)
+    values.emplace(core::kLyricsField, upload.lyrics->text());
+  return values;
 }
 
 }  // namespace kadenza::services::library

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "services/library/editing/editing.hpp"
 
@@ -47,6 +48,12 @@ struct TagPlan {
   core::TagPrint remembered;  ///< what the uploader keeps for the next time if they are not applied
 };
 TagPlan plan_tags(const UploadRequest& request, const core::Song& row, bool upgraded);
+/// Whether the file is another person's copy of the song, and nobody has asked for an update. Friends who
+/// share an account differ by their nodes; `self` is this one.
+bool is_second_persons(const UploadRequest& request, const core::Song& row,
+                       const std::optional<core::NodeId>& self);
+/// What such a file adds: genres, and lyrics if the song has none. Never what somebody has taken away.
+core::TagValues plan_additions(const UploadRequest& request, const core::Song& row);
 core::TagPrint print_of(const core::Song& song);
 
 /// What reading a record's file has shown.

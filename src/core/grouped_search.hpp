@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include "core/music_library.hpp"
+
+namespace kadenza::core {
+
+/// Searches, and replaces each hit with the lead of its group, so that any spelling finds it. A group comes
+/// once in a page, but may come again in the next. If the query names a composer, that one's albums are hits
+/// too.
+Task<Result<SearchResults>> grouped_search(MusicLibrary& library, SearchRequest request, Deadline deadline);
+
+}  // namespace kadenza::core
