@@ -96,6 +96,7 @@ paths:
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/cursor" }
         - { $ref: "#/components/parameters/start" }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Songs" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -242,6 +243,7 @@ paths:
         - { name: albums, in: query, schema: { type: integer, minimum: 0, maximum: 500, default: 10 } }
         - { name: artists, in: query, schema: { type: integer, minimum: 0, maximum: 500, default: 10 } }
         - { $ref: "#/components/parameters/cursor" }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: Best first., content: { application/json: { schema: { $ref: "#/components/schemas/SearchResults" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -258,6 +260,7 @@ paths:
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/cursor" }
         - { $ref: "#/components/parameters/start" }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Albums" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -266,6 +269,7 @@ paths:
       summary: One album with its songs
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: The album., content: { application/json: { schema: { $ref: "#/components/schemas/AlbumDetail" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -291,6 +295,8 @@ paths:
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/cursor" }
         - { $ref: "#/components/parameters/start" }
+        - { $ref: "#/components/parameters/grouped" }
+        - { name: album_artists, in: query, description: Only artists with an album of their own., schema: { type: boolean, default: false } }
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Artists" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -299,6 +305,7 @@ paths:
       summary: One artist with albums
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: The artist., content: { application/json: { schema: { $ref: "#/components/schemas/ArtistDetail" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1067,8 +1074,9 @@ paths:
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/heard" }
       responses:
-        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        "200": { description: "A radio by sound, tags and taste, in playing order. Empty only if no other song is eligible.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/songs:
     get:
@@ -1077,6 +1085,7 @@ paths:
         - { name: order, in: query, description: "Selects and sorts.", schema: { enum: [starred, rated, frequent, recent], default: starred } }
         - { $ref: "#/components/parameters/offset" }
         - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: "Newest or highest first.", content: { "application/json": { schema: { type: object, required: [items, more], properties: { items: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Song" }, { type: object, required: [annotation], properties: { annotation: { $ref: "#/components/schemas/Annotation" } } }] } }, more: { type: boolean } } } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1114,8 +1123,9 @@ paths:
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/heard" }
       responses:
-        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        "200": { description: "A radio by sound, tags and taste, in playing order. Empty only if no other song is eligible.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/albums:
     get:
@@ -1124,6 +1134,7 @@ paths:
         - { name: order, in: query, description: "Selects and sorts.", schema: { enum: [starred, rated, frequent, recent], default: starred } }
         - { $ref: "#/components/parameters/offset" }
         - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: "Newest or highest first.", content: { "application/json": { schema: { type: object, required: [items, more], properties: { items: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Album" }, { type: object, required: [annotation], properties: { annotation: { $ref: "#/components/schemas/Annotation" } } }] } }, more: { type: boolean } } } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1161,8 +1172,9 @@ paths:
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/heard" }
       responses:
-        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        "200": { description: "A radio by sound, tags and taste, in playing order. Empty only if no other song is eligible.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/artists:
     get:
@@ -1171,6 +1183,7 @@ paths:
         - { name: order, in: query, description: "Selects and sorts.", schema: { enum: [starred, rated, frequent, recent], default: starred } }
         - { $ref: "#/components/parameters/offset" }
         - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: "Newest or highest first.", content: { "application/json": { schema: { type: object, required: [items, more], properties: { items: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Artist" }, { type: object, required: [annotation], properties: { annotation: { $ref: "#/components/schemas/Annotation" } } }] } }, more: { type: boolean } } } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1180,8 +1193,18 @@ paths:
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/heard" }
       responses:
-        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        "200": { description: "A radio by sound, tags and taste, in playing order. Empty only if no other song is eligible.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/albums/{id}/similar-albums:
+    get:
+      summary: Albums that sound like an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Album" } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/artists/{id}/similar-artists:
     get:
@@ -1206,6 +1229,7 @@ paths:
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/limit" }
+        - { name: played, in: query, description: "Only songs that the caller played, starred or rated.", schema: { type: boolean, default: false } }
       responses:
         "200": { description: "By own plays, stars and ratings.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1214,6 +1238,7 @@ paths:
       summary: All own stars, ratings and play counts
       parameters:
         - { name: played, in: query, schema: { type: integer, minimum: 0 }, description: "Leaves out items without a star or rating, except this many most played and this many last played of each kind." }
+        - { $ref: "#/components/parameters/grouped" }
       responses:
         "200": { description: "By id.", content: { "application/json": { schema: { type: object, required: [songs, albums, artists], properties: { songs: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } }, albums: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } }, artists: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1235,6 +1260,46 @@ paths:
             schema: { type: object, required: [plays], properties: { plays: { type: array, items: { type: object, required: [song], properties: { song: { $ref: "#/components/schemas/Id" }, time: { type: [string, integer], description: RFC 3339 or milliseconds since 1970. } } } } } }
       responses:
         "204": { description: "A play with the same song and time counts once." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/shuffle:
+    get:
+      summary: Random songs for Shuffle all
+      parameters:
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "A new draw of grouped songs, without spoken word and the caller's skipped genres.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/mixes:
+    get:
+      summary: The caller's daily mixes
+      responses:
+        "200": { description: "The same on all devices for one UTC day.", content: { "application/json": { schema: { type: object, required: [day, items], properties: { day: { type: string, format: date }, items: { type: array, items: { $ref: "#/components/schemas/Mix" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/profile:
+    get:
+      summary: The caller's display name and library settings
+      responses:
+        "200": { description: "The profile.", content: { "application/json": { schema: { $ref: "#/components/schemas/Profile" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    patch:
+      summary: Change the caller's display name or library settings
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/ProfileEdit" } } } }
+      responses:
+        "200": { description: "The whole profile.", content: { "application/json": { schema: { $ref: "#/components/schemas/Profile" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/people:
+    get:
+      summary: The people who share music
+      responses:
+        "200": { description: "The caller, and everybody who added music or has a browsable folder or a shared playlist.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Person" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/people/{user}:
+    get:
+      summary: One person's albums, compared with the caller's
+      parameters:
+        - { name: user, in: path, required: true, schema: { type: string } }
+      responses:
+        "200": { description: "Their uploads and browsable folders. An unknown user gives 404.", content: { "application/json": { schema: { $ref: "#/components/schemas/PersonDetail" } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/privacy:
     get:
@@ -1663,6 +1728,8 @@ components:
     from: { name: from, in: query, description: "First year; 0 = open. Albums take it with order=year only, and come in descending order when from > to.", schema: { type: integer, minimum: 0, maximum: 9999 } }
     to: { name: to, in: query, description: Last year; 0 = open., schema: { type: integer, minimum: 0, maximum: 9999 } }
     access_token: { name: access_token, in: query, description: The log-in where header fields cannot be set (RFC 6750 section 2.3)., schema: { type: string } }
+    grouped: { name: grouped, in: query, description: "Show the versions of an album, the copies of a track and the spellings of an artist as one, and read stars and plays across them. Edits, removals and shares never follow a group. A grouped search also finds a composer's albums, and may repeat an item on a later page.", schema: { type: boolean, default: false } }
+    heard: { name: heard, in: query, description: "Up to 50 song ids from the end of the queue, separated by commas, the last song last. They, their versions and the last song's artist are avoided unless nothing else is eligible.", schema: { type: string } }
     offset: { name: offset, in: query, description: "Items to skip.", schema: { type: integer, minimum: 0 } }
     entries: { name: entries, in: query, description: "0 = leave the entries out of the answer.", schema: { type: string } }
     queue_version: { name: queue_version, in: query, description: "Leave out the session's entries if this is their version.", schema: { type: string } }
@@ -2266,6 +2333,7 @@ components:
         composers: { type: array, items: { type: string } }
         conductors: { type: array, items: { type: string } }
         performers: { type: array, items: { type: string } }
+        release_types: { type: array, description: "As tagged, such as album and live.", items: { type: string } }
         work: { type: string }
         comment: { type: string }
         original_date: { type: string, description: "Of the first release: YYYY, YYYY-MM, YYYY-MM-DD or empty." }
@@ -2328,6 +2396,7 @@ components:
         artists: { type: array, description: The artists whose pages list it., items: { $ref: "#/components/schemas/ArtistLink" } }
         original_date: { type: string, description: The latest of its songs' original dates; may be empty. }
         version: { type: string }
+        release_type: { enum: [album, single, ep, compilation, live], description: "From its songs' tags, or else from its title." }
         added_by: { type: string, description: The user who added its first song; empty if unknown. }
         musicbrainz_release: { type: string }
         cover_hash: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
@@ -2389,7 +2458,19 @@ components:
         - { $ref: "#/components/schemas/Album" }
         - type: object
           required: [songs, partial]
-          properties: { songs: { type: array, items: { $ref: "#/components/schemas/Song" } }, partial: { type: boolean }, partial_reason: { $ref: "#/components/schemas/PartialReason" } }
+          properties:
+            songs: { type: array, items: { $ref: "#/components/schemas/Song" } }
+            versions: { type: array, description: "Only with `grouped=true`, where `songs` has each track of these versions once.", items: { $ref: "#/components/schemas/AlbumVersion" } }
+            partial: { type: boolean }
+            partial_reason: { $ref: "#/components/schemas/PartialReason" }
+    AlbumVersion:
+      allOf:
+        - { $ref: "#/components/schemas/Album" }
+        - type: object
+          required: [formats, owners]
+          properties:
+            formats: { type: array, items: { type: string } }
+            owners: { type: array, description: The users who are known to have it., items: { type: string } }
     ArtistDetail:
       allOf:
         - { $ref: "#/components/schemas/Artist" }
@@ -2683,6 +2764,49 @@ components:
         time: { type: string, format: date-time }
         song_count: { type: integer, minimum: 1 }
         songs: { type: array, maxItems: 3, items: { $ref: "#/components/schemas/Song" } }
+    Profile:
+      type: object
+      required: [name, grouped, skipped_genres]
+      properties:
+        name: { type: string, description: The display name; empty if there is none. }
+        grouped: { type: boolean, description: Subsonic apps get grouped lists. }
+        skipped_genres: { type: array, description: "Left out of radio, mixes and Shuffle all, as spoken word always is.", items: { type: string } }
+    ProfileEdit:
+      type: object
+      properties:
+        name: { type: string, description: At most 64 bytes. }
+        grouped: { type: boolean }
+        skipped_genres: { type: [array, "null"], description: At most 500 bytes in all. Null restores the default., items: { type: string } }
+    Mix:
+      type: object
+      required: [id, kind, songs]
+      properties:
+        id: { type: string }
+        kind: { enum: [around, friend, forgotten, discover], description: "Near an artist that the caller plays; a friend's unplayed songs; favourites not heard for long; or a start for a new listener." }
+        artist: { type: string, description: "The seed's artist, for `around` and `discover`." }
+        user: { type: string, description: "The friend, for `friend`." }
+        songs: { type: array, maxItems: 30, items: { $ref: "#/components/schemas/Song" } }
+    Person:
+      type: object
+      required: [user, name]
+      properties:
+        user: { type: string }
+        name: { type: string, description: "The display name, or else the user name." }
+    PersonDetail:
+      allOf:
+        - { $ref: "#/components/schemas/Person" }
+        - type: object
+          required: [recent, only_theirs, shared]
+          properties:
+            recent: { type: array, items: { $ref: "#/components/schemas/Album" } }
+            only_theirs: { $ref: "#/components/schemas/CountedAlbums" }
+            shared: { $ref: "#/components/schemas/CountedAlbums" }
+    CountedAlbums:
+      type: object
+      required: [total, items]
+      properties:
+        total: { type: integer, minimum: 0 }
+        items: { type: array, maxItems: 200, items: { $ref: "#/components/schemas/Album" } }
     Privacy: { type: object, required: [show_playing], properties: { show_playing: { type: boolean } } }
     SharePolicy:
       type: object
