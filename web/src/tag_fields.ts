@@ -36,6 +36,7 @@ const table = [
   { name: 'work', type: 'text', rule: 'work', songForm: 14, credits: 1, linked: true },
   { name: 'comment', type: 'text', rule: 'comment', songForm: 16, credits: 7 },
   { name: 'album_version', type: 'text', rule: 'albumversion', credits: 5 },
+  { name: 'release_types', type: 'list', rule: 'releasetype', songForm: 17 },
   { name: 'track', type: 'number', rule: 'tracknumber', songForm: 7 },
   { name: 'disc', type: 'number', rule: 'discnumber', songForm: 8 },
   { name: 'bpm', type: 'number', rule: 'bpm' },

@@ -111,19 +111,27 @@ export async function getFromNode<T>(path: string, signal?: AbortSignal): Promis
 
 export const items = async <T>(path: string, query: Query = {}) => (await get<{ items: T[] }>(path, query)).items;
 
+/** The player shows the versions of an album, and the spellings of an artist, as one. */
+export const grouped = 'true';
+
 /** `start` matters only to the first page, and older nodes refuse it. */
-const paged = (query: Query): Query => (query.cursor ? { ...query, start: null } : query);
+const paged = (query: Query): Query => ({ ...query, grouped, start: query.cursor ? null : query.start });
 
 export const albums = (query: Query) => get<api.Page<api.Album>>('/albums', paged(query));
-export const album = (id: string) => get<api.AlbumDetail>(`/albums/${id}`);
+/** Each track of all its versions, once. */
+export async function album(id: string): Promise<api.AlbumDetail> {
+  const found = await get<api.AlbumDetail>(`/albums/${id}`, { grouped });
+  return (found.versions?.length ?? 0) > 1 ? { ...found, songs: found.songs.map((song) => ({ ...song, group_id: found.id })) } : found;
+}
+export const albumVersion = (id: string) => get<api.AlbumDetail>(`/albums/${id}`);
 export const artists = (query: Query) => get<api.Page<api.Artist>>('/artists', paged(query));
-export const artist = (id: string) => get<api.ArtistDetail>(`/artists/${id}`);
+export const artist = (id: string) => get<api.ArtistDetail>(`/artists/${id}`, { grouped });
 export const genres = (query: Query) => get<api.Page<api.Genre>>('/genres', query);
 export const songs = (query: Query) => get<api.Page<api.Song>>('/songs', paged(query));
 export const search = (q: string, signal: AbortSignal) =>
-  get<api.SearchResults>('/search', { q, songs: 30, albums: 12, artists: 12 }, signal);
+  get<api.SearchResults>('/search', { q, songs: 30, albums: 12, artists: 12, grouped }, signal);
 export const searchSongs = (q: string, cursor: string) =>
-  get<api.SearchResults>('/search', { q, songs: 100, albums: 0, artists: 0, cursor });
+  get<api.SearchResults>('/search', { q, songs: 100, albums: 0, artists: 0, cursor, grouped });
 export const derivedFacts = (id: string, signal?: AbortSignal) =>
   get<api.DerivedFacts>(`/songs/${id}/waveform`, {}, signal);
 /** The song as which a file with this hash would be found to be there; null: it has to be sent. */

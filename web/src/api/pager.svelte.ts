@@ -46,6 +46,11 @@ export class Answer<T> {
     void this.load();
   }
 
+  /** It has arrived or failed. */
+  get settled(): boolean {
+    return this.value !== null || this.error !== null;
+  }
+
   load = async (): Promise<void> => {
     this.error = null;
     try {

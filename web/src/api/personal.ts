@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // A listener's own data: playlists, favourites, ratings, plays, queue and share links.
-import { get, items, request, withQuery } from './client';
+import { get, grouped, items, request, withQuery } from './client';
 import type { Album, Artist, Page, ResponseOf, Schemas, Song } from './types';
 
 export type Visibility = Schemas['Visibility'];
@@ -66,7 +66,7 @@ export type Annotation = Schemas['Annotation'];
 /** The player reads these often, and an import may give every song a play count. */
 const playedMax = 2_000;
 export const annotations = () =>
-  get<Record<Kind, Record<string, Annotation>>>('/me/annotations', { played: playedMax });
+  get<Record<Kind, Record<string, Annotation>>>('/me/annotations', { played: playedMax, grouped });
 export const star = (kind: Kind, id: string, on: boolean) =>
   request<void>(on ? 'PUT' : 'DELETE', `/${kind}/${id}/star`);
 export const rate = (kind: Kind, id: string, rating: number) =>
@@ -80,14 +80,27 @@ export async function ranked<K extends Kind>(
   cursor: string | null = null,
 ): Promise<Page<Kinds[K]>> {
   const offset = Number(cursor ?? 0);
-  const { items, more } = await get<{ items: Kinds[K][]; more: boolean }>(`/me/${kind}`, { order, offset, limit });
+  const { items, more } = await get<{ items: Kinds[K][]; more: boolean }>(`/me/${kind}`, {
+    order,
+    offset,
+    limit,
+    grouped,
+  });
   return { items, next: more ? String(offset + limit) : null, partial: false };
 }
-export const similar = (kind: Kind | 'playlists', id: string, limit: number) =>
-  items<Song>(`/${kind}/${id}/similar`, { limit });
+
+const heardMax = 50;
+/** `heard` has the ids of the queue's songs, in its order. */
+export const similar = (kind: Kind | 'playlists', id: string, limit: number, heard: string[]) =>
+  items<Song>(`/${kind}/${id}/similar`, { limit, heard: heard.slice(-heardMax).join() });
+export const similarAlbums = (id: string, limit: number) => items<Album>(`/albums/${id}/similar-albums`, { limit });
 export const similarArtists = (id: string, limit: number) => items<Artist>(`/artists/${id}/similar-artists`, { limit });
-export const topSongs = (id: string, limit: number) => items<Song>(`/artists/${id}/top`, { limit });
+export const topSongs = (id: string, limit: number) => items<Song>(`/artists/${id}/top`, { limit, played: 'true' });
 export const unplayedAlbums = (limit: number) => items<Album>('/me/unplayed-albums', { limit });
+export const randomSongs = (limit: number) => items<Song>('/me/shuffle', { limit });
+
+export type Mix = Schemas['Mix'];
+export const mixes = () => get<ResponseOf<'/api/v1/me/mixes', 'get'>>('/me/mixes');
 
 export const nowPlaying = () => items<ResponseOf<'/api/v1/now-playing', 'get'>['items'][number]>('/now-playing');
 export const reportPlaying = (song: string, position_ms: number, client: string) =>

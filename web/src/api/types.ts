@@ -12,10 +12,12 @@ export type ResponseOf<Path extends keyof paths, Method extends keyof paths[Path
   ? Json<Responses[keyof Responses & (200 | 201)]>
   : never;
 
-export type Song = Schemas['Song'];
+/** The player sets `group_id` on the tracks of an album with several versions: the id under which that is listed. */
+export type Song = Schemas['Song'] & { group_id?: string };
 export type Lyrics = Schemas['Lyrics'];
 export type Album = Schemas['Album'];
 export type AlbumDetail = Schemas['AlbumDetail'];
+export type AlbumVersion = Schemas['AlbumVersion'];
 export type Artist = Schemas['Artist'];
 export type ArtistDetail = Schemas['ArtistDetail'];
 export type Genre = Schemas['Genre'];

@@ -4,15 +4,17 @@
   import { totals } from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { current, go } from '../router.svelte';
   import Choice from '../ui/Choice.svelte';
+  import { phone } from '../ui/screen';
 
   const answer = new Answer(totals);
   const chosen = $derived(current().query.get('added_by') ?? '');
   const names = $derived([...new Set([...(answer.value?.contributors ?? []), chosen])].filter(Boolean));
   const options = $derived([
     { value: '', text: t('credits.everyone') },
-    ...names.map((name) => ({ value: name, text: name })),
+    ...names.map((name) => ({ value: name, text: nameOf(name) })),
   ]);
 
   function choose(name: string): void {
@@ -23,10 +25,14 @@
 </script>
 
 {#if chosen || names.length > 1}
-  <div>
-    <span class="muted" aria-hidden="true">{t('credits.filter')}</span>
-    <Choice label={t('credits.filter')} value={chosen} {options} onchoose={choose} />
-  </div>
+  {#if phone.current}
+    <Choice compact label={t('credits.filter')} value={chosen} {options} onchoose={choose} />
+  {:else}
+    <div>
+      <span class="muted" aria-hidden="true">{t('credits.filter')}</span>
+      <Choice label={t('credits.filter')} value={chosen} {options} onchoose={choose} />
+    </div>
+  {/if}
 {/if}
 
 <style>

@@ -3,6 +3,7 @@
 <script lang="ts">
   import type { AlbumDetail } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { nameOf, pageOf } from '../people/names.svelte';
   import { sharedCredits } from './credits';
 
   let { album }: { album: AlbumDetail } = $props();
@@ -14,9 +15,7 @@
   {/each}
   {#if album.added_by}
     <p>
-      <a href="albums?added_by={encodeURIComponent(album.added_by)}"
-        >{t('credits.added_by', { name: album.added_by })}</a
-      >
+      <a href={pageOf(album.added_by)}>{t('credits.added_by', { name: nameOf(album.added_by) })}</a>
     </p>
   {/if}
 </div>

@@ -6,6 +6,7 @@
   import type { Song } from '../api/types';
   import { bytes, clock, joined } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { reloadPage } from '../router.svelte';
   import { errorText } from '../ui/attempt';
   import Dialog from '../ui/Dialog.svelte';
@@ -57,7 +58,7 @@
       answer={others}
       nothing={t('alternates.none')}
       name={quality}
-      detail={(one) => joined(extent(one), t('alternates.owner', { user: one.owner }))}
+      detail={(one) => joined(extent(one), t('alternates.owner', { user: nameOf(one.owner) }))}
     >
       {#snippet actions(one)}
         <button type="button" class="button small" disabled={busy} onclick={() => choose(one)}

@@ -13,7 +13,7 @@
   import { albumFields, changesOf, formOf, numbers, songFields } from './fields';
   import { refreshQueued } from './refresh';
 
-  const props: { item: Song | AlbumDetail } = $props();
+  const props: { item: Song | AlbumDetail; name: string } = $props();
 
   const item = untrack(() => props.item);
   const song = 'songs' in item ? null : item;
@@ -53,6 +53,7 @@
 </script>
 
 <Dialog title={t(song ? 'edit.song' : 'edit.album')} action={t('action.save')} {run}>
+  {#if props.name !== item.title}<p class="muted">{t('versions.only', { name: props.name })}</p>{/if}
   <div class="fields">
     {#each fields as field (field)}
       <label class="field" class:short={song && numbers.includes(field)}

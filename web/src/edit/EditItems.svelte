@@ -6,7 +6,7 @@
   import Pencil from '@lucide/svelte/icons/pencil';
   import Trash from '@lucide/svelte/icons/trash';
   import { remove, restore } from '../api/corrections';
-  import type { AlbumDetail, Song } from '../api/types';
+  import type { AlbumDetail, AlbumVersion, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { kept } from '../library/kept.svelte';
   import { player } from '../player/player.svelte';
@@ -15,19 +15,40 @@
   import { attempt } from '../ui/attempt';
   import { confirmAction, openDialog } from '../ui/dialogs.svelte';
   import { toast } from '../ui/toasts.svelte';
+  import { withVersion } from '../versions/choose';
+  import { copyName } from '../versions/versions';
 
-  let { item }: { item: Song | AlbumDetail } = $props();
+  interface Props {
+    item: Song | AlbumDetail;
+    /** The album is one version, which the listener has opened. */
+    exact?: boolean;
+  }
+  let { item, exact }: Props = $props();
 
-  const songs = $derived('songs' in item ? item.songs : [item]);
-  const allowed = $derived(
-    session.isAdmin || (session.mayUpload && songs.every(({ owner }) => owner === session.originalName)),
-  );
+  const songsOf = (one: Props['item']) => ('songs' in one ? one.songs : [one]);
+  const mayChange = (owner?: string | null) => session.isAdmin || (session.mayUpload && owner === session.originalName);
+  const allows = (version: AlbumVersion) => mayChange(version.added_by);
 
-  function askToRemove() {
-    const { id, title } = item;
-    const subject = 'songs' in item ? 'albums' : 'songs';
-    const ids = songs.map((song) => song.id);
-    confirmAction(t('removed.confirm', { title }), t('removed.about'), t('action.remove'), async () => {
+  const songs = $derived(songsOf(item));
+  const versions = $derived(('songs' in item && item.versions) || []);
+  const allowed = $derived(versions.length > 1 ? versions.some(allows) : songs.every(({ owner }) => mayChange(owner)));
+  const editLabel = $derived(t('songs' in item ? 'edit.album' : 'edit.song'));
+
+  function withTarget(title: string, use: (target: Props['item'], name: string) => void) {
+    if ('songs' in item) withVersion({ id: item.id, exact, title, allows }, use);
+    else use(item, item.group_id ? copyName(item) : item.title);
+  }
+
+  const edit = (target: Props['item'], name: string) =>
+    openDialog(import('./EditDialog.svelte'), { item: target, name });
+
+  function askToRemove(target: Props['item'], name: string) {
+    const { id, title } = target;
+    const subject = 'songs' in target ? 'albums' : 'songs';
+    const ids = songsOf(target).map((song) => song.id);
+    const only = name === title ? '' : t('versions.only', { name });
+    const text = `${only} ${t('removed.about')} ${t('removed.playlists')}`;
+    confirmAction(t('removed.confirm', { title }), text, t('action.remove'), async () => {
       await remove(subject, id);
       for (const { key, song } of [...player.queue.entries].reverse()) if (ids.includes(song.id)) player.remove(key);
       void kept.drop(ids);
@@ -43,9 +64,7 @@
 
 {#if allowed}
   <hr />
-  <button role="menuitem" onclick={() => openDialog(import('./EditDialog.svelte'), { item })}
-    ><Pencil size={18} /> {t('songs' in item ? 'edit.album' : 'edit.song')}</button
-  >
+  <button role="menuitem" onclick={() => withTarget(editLabel, edit)}><Pencil size={18} /> {editLabel}</button>
   {#if !('songs' in item)}
     <button role="menuitem" onclick={() => openDialog(import('./ReplaceDialog.svelte'), { song: songs[0] })}
       ><FileUp size={18} /> {t('edit.replace')}</button
@@ -54,5 +73,7 @@
       ><Files size={18} /> {t('alternates.title')}</button
     >
   {/if}
-  <button role="menuitem" onclick={askToRemove}><Trash size={18} /> {t('removed.action')}</button>
+  <button role="menuitem" onclick={() => withTarget(t('removed.action'), askToRemove)}
+    ><Trash size={18} /> {t('removed.action')}</button
+  >
 {/if}

@@ -18,6 +18,12 @@ export function formOf(item: object, fields: readonly string[]): Form {
   return Object.fromEntries(fields.map((field) => [field, text((item as Record<string, unknown>)[field])]));
 }
 
+export const listIn = (text: string): string[] =>
+  text
+    .split(/[;\n]/)
+    .map((one) => one.trim())
+    .filter(Boolean);
+
 /** Only what was edited, so that other corrections and the songs' own values stay. */
 export function changesOf(before: Form, after: Form): TagChanges {
   const changes: TagChanges = {};
@@ -25,11 +31,7 @@ export function changesOf(before: Form, after: Form): TagChanges {
     const text = after[field].trim();
     if (text === before[field]) continue;
     if (text === '') changes[field] = null;
-    else if (lists.includes(field))
-      changes[field] = text
-        .split(';')
-        .map((one) => one.trim())
-        .filter(Boolean);
+    else if (lists.includes(field)) changes[field] = listIn(text);
     else changes[field] = numbers.includes(field) ? Number(text) : text;
   }
   return changes;

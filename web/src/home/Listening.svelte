@@ -4,6 +4,7 @@
   import { Answer } from '../api/pager.svelte';
   import { nowPlaying } from '../api/personal';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { player } from '../player/player.svelte';
   import { session } from '../session.svelte';
   import { nowPlayingTopic, watch } from '../together/live.svelte';
@@ -38,7 +39,7 @@
               --cover-radius="8px"
             />
             <span class="names">
-              <strong class="cut">{user}</strong>
+              <strong class="cut">{nameOf(user)}</strong>
               <span class="muted cut">{song.title} · {song.artist}</span>
             </span>
           </button>

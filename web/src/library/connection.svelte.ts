@@ -38,6 +38,8 @@ export function unreachableAdvice(): string {
 async function answer(path: string, query: Query): Promise<unknown> {
   const [, kind, id, below] = path.split('/');
   if (below === 'top') return answer('/songs', { artist: id });
+  // With an empty draw, Shuffle all reads /songs.
+  if (path === '/me/shuffle') return { items: [] };
   if (below) return undefined;
   const songs = kept.songs.map(({ song }) => song);
   if (kind === 'me' && (id === 'songs' || id === 'albums' || id === 'artists') && songs.length > 0 && !query.offset) {
@@ -45,7 +47,15 @@ async function answer(path: string, query: Query): Promise<unknown> {
     return offlineRanking(songs, id, query.order as Ranking, (one) => annotations.of(id, one));
   }
   // An album's page also lists the songs that are still missing.
-  if (kind === 'albums' && id) return offlineAnswer([...songs, ...kept.missing], path, query);
+  if (kind === 'albums' && id) {
+    const all = [...songs, ...kept.missing];
+    if (query.grouped) return offlineAnswer(all, path, query);
+    return offlineAnswer(
+      all.map((song) => ({ ...song, group_id: undefined })),
+      path,
+      query,
+    );
+  }
   if (kind !== 'playlists') return offlineAnswer(songs, path, query);
   const items = downloadedPlaylists.mine.map((playlist) => ({
     ...playlist,

@@ -242,7 +242,8 @@ class Kept {
     const before = this.get(song.id);
     if (!before) return;
     if (before.song.audio_hash !== song.audio_hash) return this.#want([song]);
-    await this.#put({ ...before, song, hasDetails: before.hasDetails && !this.isOutdated(song) });
+    const group_id = before.song.album_id === song.album_id ? before.song.group_id : undefined;
+    await this.#put({ ...before, song: { group_id, ...song }, hasDetails: before.hasDetails && !this.isOutdated(song) });
     void this.resume();
   }
 

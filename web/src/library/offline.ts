@@ -14,13 +14,17 @@ export function matches(words: string, ...texts: string[]): boolean {
     .every((word) => all.includes(word));
 }
 
+/** The album under which a song is listed. */
+export const listedAlbum = (song: Song): string | null => song.group_id ?? song.album_id;
+
+export const byTrack = (a: Song, b: Song): number => (a.disc ?? 1) - (b.disc ?? 1) || (a.track ?? 0) - (b.track ?? 0);
+
 export const inAlbumOrder = (songs: readonly Song[]): Song[] =>
   [...songs].sort(
     (a, b) =>
       a.album.localeCompare(b.album) ||
       (a.album_id ?? '').localeCompare(b.album_id ?? '') ||
-      (a.disc ?? 1) - (b.disc ?? 1) ||
-      (a.track ?? 0) - (b.track ?? 0) ||
+      byTrack(a, b) ||
       a.title.localeCompare(b.title),
   );
 
@@ -37,7 +41,8 @@ function grouped(songs: readonly Song[], keys: (song: Song) => string[]): [strin
 const coverSong = (songs: Song[]) => songs.find((song) => song.cover_hash)?.id ?? null;
 
 export function albumsOf(all: readonly Song[]): (Album & { songs: Song[] })[] {
-  return grouped(inAlbumOrder(all), (song) => (song.album_id ? [song.album_id] : [])).map(([id, songs]) => {
+  return grouped(inAlbumOrder(all), (song) => (song.album_id ? [listedAlbum(song)!] : [])).map(([id, songs]) => {
+    songs.sort(byTrack);
     const { album: title, album_artist, artist, artist_id, year, genres, first_stored, date_added } = songs[0];
     return {
       id,
@@ -55,7 +60,7 @@ export function albumsOf(all: readonly Song[]): (Album & { songs: Song[] })[] {
   });
 }
 
-const albumCount = (songs: Song[]) => new Set(songs.flatMap((song) => song.album_id ?? [])).size;
+const albumCount = (songs: Song[]) => new Set(songs.flatMap((song) => listedAlbum(song) ?? [])).size;
 
 export const creditsOf = (song: Pick<Song, 'artists' | 'artist' | 'artist_id'>) =>
   song.artists?.length ? song.artists : song.artist_id ? [{ id: song.artist_id, name: song.artist }] : [];
@@ -116,7 +121,8 @@ export function offlineAnswer(downloaded: readonly Song[], path: string, query: 
   if (kind === 'genres' && !id) return page(genresOf(songs));
   if (kind === 'albums') {
     const albums = albumsOf(songs);
-    const album = albums.find((one) => one.id === id);
+    const album =
+      albums.find((one) => one.id === id) ?? albums.find((one) => one.songs.some((song) => song.album_id === id));
     return id ? album && { ...album, partial: false } : page(albums);
   }
   if (kind === 'artists') {

@@ -2,8 +2,10 @@
 <script lang="ts">
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
+  import { similarAlbums } from '../api/personal';
   import AlbumArtists from '../credits/AlbumArtists.svelte';
   import AlbumCredits from '../credits/AlbumCredits.svelte';
+  import { firstYear } from '../credits/credits';
   import MoreBy from '../credits/MoreBy.svelte';
   import EditItems from '../edit/EditItems.svelte';
   import { joined, songCount, span } from '../format';
@@ -13,35 +15,42 @@
   import Favorite from '../personal/Favorite.svelte';
   import Rating from '../personal/Rating.svelte';
   import { player } from '../player/player.svelte';
+  import AlbumRow from '../ui/AlbumRow.svelte';
   import Hero from '../ui/Hero.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import SongRow from '../ui/SongRow.svelte';
   import SongsActions from '../ui/SongsActions.svelte';
   import States from '../ui/States.svelte';
+  import Versions from '../versions/Versions.svelte';
 
-  let { id }: { id: string } = $props();
+  /** Without a `version`, the page merges the tracks of all. */
+  let { id, version }: { id: string; version?: string } = $props();
 
-  const answer = new Answer(() => api.album(id));
-  const album = $derived(answer.value);
+  const similarMax = 14;
+  const answer = new Answer(() => Promise.all([api.album(version ?? id), version ? api.albumVersion(version) : null]));
+  const similar = new Answer(() => similarAlbums(version ?? id, similarMax));
+  const group = $derived(answer.value?.[0]);
+  const album = $derived(answer.value?.[1] ?? group);
   const songs = $derived(album?.songs ?? []);
   const discs = $derived([...new Set(songs.map((song) => song.disc ?? 1))]);
   const parts = $derived(movements(songs.map(({ title }) => title), songs.map(({ work }) => work)));
 </script>
 
 {#snippet skeleton()}<div class="hero"></div><SkeletonRows />{/snippet}
-{#if album}
-  <Hero song={album.cover_song} version={songs.find((song) => song.id === album.cover_song)?.cover_hash} seed={album.id}>
+{#if album && group}
+  <Hero song={album.cover_song} version={songs.find((song) => song.id === album.cover_song)?.cover_hash ?? album.cover_hash} seed={album.id}>
     <PageTitle title={album.title || t('album.none')} inline />
     <p class="by"><AlbumArtists {album} /></p>
-    <p class="muted">{joined(album.year, songCount(album.song_count), span(album.duration_ms))}
+    <p class="muted">{joined(version ? album.year : firstYear(album), songCount(album.song_count), span(album.duration_ms))}
       {#each album.genres as genre (genre)}{' · '}<a href="genre/{encodeURIComponent(genre)}">{genre}</a>{/each}</p>
-    <SongsActions {songs} name={album.title} item={{ type: 'album', id: album.id }}>
-      {#snippet icons()}<Favorite kind="albums" id={album.id} />{/snippet}
-      <Rating kind="albums" id={album.id} />
-      <EditItems item={album} />
+    <SongsActions {songs} name={album.title} item={{ type: 'album', id: album.id }} exact={!!version}>
+      {#snippet icons()}<Favorite kind="albums" id={group.id} />{/snippet}
+      <Rating kind="albums" id={group.id} />
+      <EditItems item={album} exact={!!version} />
     </SongsActions>
   </Hero>
+  <Versions {group} shown={version && album.id} />
   <DownloadStatus {songs} />
   <States partial={album.partial} reason="row_limit" />
   {#each discs as disc (disc)}
@@ -59,7 +68,8 @@
     </ol>
   {/each}
   <AlbumCredits {album} />
-  <MoreBy {album} />
+  <MoreBy album={group} />
+  <AlbumRow title={t('album.similar')} albums={similar.value} />
 {:else}
   <States loading error={answer.error} retry={answer.load} {skeleton} />
 {/if}

@@ -12,6 +12,7 @@
   import Letters from '../ui/Letters.svelte';
   import More from '../ui/More.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
+  import { phone } from '../ui/screen';
   import Shelf from '../ui/Shelf.svelte';
   import SkeletonGrid from '../ui/SkeletonGrid.svelte';
   import States from '../ui/States.svelte';
@@ -29,10 +30,11 @@
 
 <Shelf />
 <PageTitle title={t('nav.albums')}>
-  <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))}
+  <Choice compact label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))}
     onchoose={(value) => go(`/albums?order=${value}${addedBy ? `&added_by=${encodeURIComponent(addedBy)}` : ''}`, { replace: true })} />
+  {#if phone.current}<AddedByFilter />{/if}
 </PageTitle>
-<AddedByFilter />
+{#if !phone.current}<AddedByFilter />{/if}
 {#if alphabetical}<Letters error={pager.cursor ? null : pager.error} />{/if}
 {#snippet skeleton()}<SkeletonGrid />{/snippet}
 <States partial={pager.partial} />

@@ -1,13 +1,16 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import Radio from '@lucide/svelte/icons/radio';
+  import { untrack } from 'svelte';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import { similarArtists, topSongs } from '../api/personal';
   import type { Album } from '../api/types';
   import { firstYear } from '../credits/credits';
+  import { discography } from '../credits/releases';
   import { albumCount, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { connection } from '../library/connection.svelte';
   import Favorite from '../personal/Favorite.svelte';
   import { startRadio } from '../personal/radio';
   import { playArtist, playQuery } from '../player/lists';
@@ -32,13 +35,16 @@
   const songs = new Answer(() => topSongs(id, queuedMax));
   const similar = new Answer(() => similarArtists(id, similarMax));
   const artist = $derived(answer.value);
-  const mine = $derived(songs.value ?? []);
+  // Songs without an album would be on no shelf.
+  const loose = $derived(artist && artist.albums.length + artist.appears_on.length === 0 ? untrack(() => new Answer(() => api.songs({ artist: id, order: 'title', limit: queuedMax }))) : null);
+  const mine = $derived((loose ? loose.value?.items : songs.value) ?? []);
+  const songsTitle = $derived(t(loose || !connection.reachable ? 'nav.songs' : 'artist.top'));
 </script>
 
 {#snippet skeleton()}<SkeletonGrid count={6} />{/snippet}
 {#snippet shelf(title: string, albums: Album[])}
   {#if albums.length > 0}
-    <section>
+    <section aria-label={title}>
       <h2>{title}</h2>
       <Grid>{#each albums as album (album.id)}<AlbumCard {album} detail={joined(firstYear(album), album.version, songCount(album.song_count))} />{/each}</Grid>
     </section>
@@ -59,14 +65,14 @@
   <States partial={artist.partial} reason="row_limit" />
   {#if mine.length > 0}
     <section>
-      <h2>{t('artist.top')}</h2>
-      <ol aria-label={t('artist.top')}>
+      <h2>{songsTitle}</h2>
+      <ol aria-label={songsTitle}>
         {#each mine.slice(0, shownSongs) as song, index (song.id)}<li><SongRow {song} onplay={() => player.playSongs(mine, index)} /></li>{/each}
       </ol>
-      {#if mine.length > shownSongs}<a class="chip" href="songs?artist={id}&name={encodeURIComponent(artist.name)}">{t('artist.all_songs')}</a>{/if}
     </section>
   {/if}
-  {@render shelf(t('nav.albums'), artist.albums)}
+  <a class="chip" href="songs?artist={id}&name={encodeURIComponent(artist.name)}">{t('artist.all_songs')}</a>
+  {#each discography(artist.albums) as { type, albums } (type)}{@render shelf(t(`release.${type}`), albums)}{/each}
   {@render shelf(t('artist.appears_on'), artist.appears_on)}
   {#if similar.value?.length}
     <section>
@@ -86,6 +92,6 @@
     margin-bottom: 16px;
   }
   .chip {
-    margin: 12px 10px;
+    margin-top: 12px;
   }
 </style>

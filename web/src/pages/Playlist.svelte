@@ -15,6 +15,7 @@
   import DownloadStatus from '../library/DownloadStatus.svelte';
   import { kept } from '../library/kept.svelte';
   import { saveFile } from '../library/save_file';
+  import { nameOf } from '../people/names.svelte';
   import { player } from '../player/player.svelte';
   import { downloadedPlaylists } from '../playlists/downloaded.svelte';
   import Entries from '../playlists/Entries.svelte';
@@ -162,7 +163,7 @@
       {joined(
         playlist.smart && t('smart.playlist'),
         t(`playlist.${playlist.visibility}`),
-        playlist.owner,
+        nameOf(playlist.owner),
         songCount(playlist.song_count),
         playlist.song_count > 0 && span(playlist.duration_ms),
       )}

@@ -3,9 +3,11 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { Pager } from '../api/pager.svelte';
-  import { ranked, type Kind, type Kinds, type Ranking } from '../api/personal';
+  import { ranked, type Annotation, type Kind, type Kinds, type Ranking } from '../api/personal';
   import type { Album, Artist, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { annotations } from '../personal/annotations.svelte';
+  import { dayName, withDays } from '../personal/days';
   import { playRanked } from '../player/lists';
   import { player } from '../player/player.svelte';
   import { current, go } from '../router.svelte';
@@ -32,6 +34,9 @@
     const chosen = [kind, order] as const;
     return new Pager<Kinds[Kind]>((cursor) => ranked(...chosen, 200, cursor));
   });
+  /** The downloads answer without annotations. */
+  const lastPlayed = (item: Kinds[Kind] & { annotation?: Annotation }) =>
+    (item.annotation ?? annotations.of(kind, item.id)).last_played;
 
   const show = (wantedKind: Kind, wantedOrder: Ranking) =>
     go(`${path}?kind=${wantedKind}&order=${wantedOrder}`, { replace: true });
@@ -62,13 +67,27 @@
 {#snippet skeleton()}<SkeletonRows />{/snippet}
 {#if kind === 'songs'}
   {@const songs = pager.items as Song[]}
-  <VirtualList items={songs} rowHeight={60} label={t(`order.${order}`)}>
-    {#snippet row(song: Song, index: number)}<SongRow {song} onplay={() => player.playSongs(songs, index)} />{/snippet}
+  <VirtualList
+    items={order === 'recent' ? withDays(songs, lastPlayed) : songs}
+    rowHeight={60}
+    label={t(`order.${order}`)}
+  >
+    {#snippet row(song: Song | string)}
+      {#if typeof song === 'string'}
+        <h2>{song}</h2>
+      {:else}
+        <SongRow {song} onplay={() => player.playSongs(songs, songs.indexOf(song))} />
+      {/if}
+    {/snippet}
   </VirtualList>
 {:else}
   <Grid>
     {#each pager.items as item, index (index)}
-      {#if kind === 'albums'}<AlbumCard album={item as Album} />{:else}<ArtistCard artist={item as Artist} />{/if}
+      {@const time = order === 'recent' && lastPlayed(item)}
+      <div class={kind}>
+        {#if kind === 'albums'}<AlbumCard album={item as Album} />{:else}<ArtistCard artist={item as Artist} />{/if}
+        {#if time}<time class="muted" datetime={time}>{dayName(time)}</time>{/if}
+      </div>
     {/each}
   </Grid>
 {/if}
@@ -83,6 +102,16 @@
 <More {pager} />
 
 <style>
+  h2 {
+    padding-top: 28px;
+    font-size: 17px;
+  }
+  time {
+    font-size: 14px;
+  }
+  .artists {
+    text-align: center;
+  }
   .choices {
     gap: 8px 24px;
     margin-bottom: 18px;

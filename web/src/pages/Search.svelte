@@ -8,10 +8,13 @@
   import { t } from '../i18n/index.svelte';
   import { matches } from '../library/offline';
   import { shownName } from '../network/members';
+  import { nameOf } from '../people/names.svelte';
   import { player } from '../player/player.svelte';
   import { readPlaylists } from '../playlists/listed.svelte';
   import PlaylistCard from '../playlists/PlaylistCard.svelte';
   import { current } from '../router.svelte';
+  import { sectionOrder } from '../search/sections';
+  import Suggestions from '../search/Suggestions.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import ArtistCard from '../ui/ArtistCard.svelte';
   import Grid from '../ui/Grid.svelte';
@@ -71,7 +74,7 @@
       return { items: songs, next: songs.length > 0 ? next : null, partial };
     });
   });
-  // An upload between two pages can shift a song into both.
+  // Two pages can have the same song: through two of its copies, or after an upload.
   const songs = $derived([...new Map([...(results?.songs ?? []), ...(more?.items ?? [])].map((song) => [song.id, song])).values()]);
 
   // Playlists and genres are few, so they are read once and matched here.
@@ -82,58 +85,58 @@
   $effect(() => {
     if (!allGenres.error && allGenres.items.length < genresMax) void allGenres.more();
   });
-  const playlists = $derived((allPlaylists.value ?? []).filter(({ name, owner }) => matches(searched, name, owner)).slice(0, namesShown));
+  const playlists = $derived((allPlaylists.value ?? []).filter(({ name, owner }) => matches(searched, name, owner, nameOf(owner))).slice(0, namesShown));
   const genres = $derived(allGenres.items.filter(({ name }) => matches(searched, name)).slice(0, namesShown));
   const count = $derived(results ? results.songs.length + results.albums.length + results.artists.length + playlists.length + genres.length : 0);
+
+  const sections = $derived(results ? sectionOrder(searched, { artists: results.artists, albums: results.albums, songs: results.songs, playlists, genres }) : []);
+  // The list of songs has no end, so only its first few can stand before another kind.
+  const leadingSongs = 5;
+  const cut = $derived(sections.at(-1) === 'songs' ? Infinity : leadingSongs);
 </script>
 
 <PageTitle title={words ? t('search.for', { words }) : t('search.label')} hidden />
 {#snippet skeleton()}<SkeletonRows count={6} />{/snippet}
+{#snippet songRows(label: string, from: number, to: number)}
+  <ol aria-label={label}>
+    {#each songs.slice(from, to) as song, index (song.id)}
+      <li><SongRow {song} onplay={() => player.playSongs(songs, from + index)} /></li>
+    {/each}
+  </ol>
+{/snippet}
 
 {#if !words}
-  <States empty nothing={t('search.hint')} />
+  <Suggestions genres={allGenres.items} />
 {:else if error}
   <States {error} retry={() => (attempt += 1)} />
 {:else if results}
   <States partial={results.partial || more?.partial} reason={results.partial_reason} empty={count === 0} nothing={t('search.nothing', { words })} />
   <p class="hidden" role="status">{t('search.found', { n: count })}</p>
-  {#if results.artists.length > 0}
+  {#each sections as kind (kind)}
     <section>
-      <h2>{t('nav.artists')}</h2>
-      <Grid row small>{#each results.artists as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid>
-    </section>
-  {/if}
-  {#if results.albums.length > 0}
-    <section>
-      <h2>{t('nav.albums')}</h2>
-      <Grid row small>{#each results.albums as album (album.id)}<AlbumCard {album} />{/each}</Grid>
-    </section>
-  {/if}
-  {#if playlists.length > 0}
-    <section>
-      <h2>{t('nav.playlists')}</h2>
-      <Grid row small>{#each playlists as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid>
-    </section>
-  {/if}
-  {#if genres.length > 0}
-    <section>
-      <h2>{t('nav.genres')}</h2>
-      <div class="toolbar">{#each genres as { name } (name)}<a class="chip" href="genre/{encodeURIComponent(name)}"><span class="cut">{name}</span></a>{/each}</div>
-    </section>
-  {/if}
-  {#if results.songs.length > 0}
-    <section>
-      <h2>{t('nav.songs')}</h2>
-      <ol aria-label={t('nav.songs')}>
-        {#each songs as song, index (song.id)}
-          <li><SongRow {song} onplay={() => player.playSongs(songs, index)} /></li>
-        {/each}
-      </ol>
-      {#if more}
-        <States loading={more.loading} error={more.error} retry={() => more.more()} {skeleton} />
-        <More pager={more} />
+      <h2>{t(`nav.${kind}`)}</h2>
+      {#if kind === 'artists'}
+        <Grid row small>{#each results.artists as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid>
+      {:else if kind === 'albums'}
+        <Grid row small>{#each results.albums as album (album.id)}<AlbumCard {album} />{/each}</Grid>
+      {:else if kind === 'playlists'}
+        <Grid row small>{#each playlists as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid>
+      {:else if kind === 'genres'}
+        <div class="toolbar">{#each genres as { name } (name)}<a class="chip" href="genre/{encodeURIComponent(name)}"><span class="cut">{name}</span></a>{/each}</div>
+      {:else}
+        {@render songRows(t('nav.songs'), 0, cut)}
       {/if}
     </section>
+  {/each}
+  {#if songs.length > cut}
+    <section>
+      <h2>{t('search.more_songs')}</h2>
+      {@render songRows(t('search.more_songs'), cut, Infinity)}
+    </section>
+  {/if}
+  {#if more && songs.length > 0}
+    <States loading={more.loading} error={more.error} retry={() => more.more()} {skeleton} />
+    <More pager={more} />
   {/if}
   {#if results.nodes?.length}
     <p class="muted">{t('search.nodes', { nodes: results.nodes.map(shownName).join(', ') })}</p>

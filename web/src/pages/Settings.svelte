@@ -9,6 +9,7 @@
   import { language, languages, speak, t, type Language } from '../i18n/index.svelte';
   import OfflineSwitch from '../library/OfflineSwitch.svelte';
   import { middleware } from '../middleware.svelte';
+  import ProfileSettings from '../people/ProfileSettings.svelte';
   import { player } from '../player/player.svelte';
   import { connectionType } from '../player/transcoding';
   import { preferences, type Theme } from '../preferences.svelte';
@@ -67,6 +68,7 @@
       <label class="check"><input type="checkbox" bind:checked={preferences.qualityOnMobileOnly} /> {t('settings.quality.mobile')}</label>
     {/if}
   </section>
+  <ProfileSettings />
   <section class="panel">
     <h2>{t('settings.device')}</h2>
     <p class="muted">{t('settings.device.how')}</p>

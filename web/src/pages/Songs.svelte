@@ -5,7 +5,7 @@
   import { Pager } from '../api/pager.svelte';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
-  import { playPaged, playQuery } from '../player/lists';
+  import { playPaged, playQuery, shuffleAll } from '../player/lists';
   import { player } from '../player/player.svelte';
   import { current, go, remember } from '../router.svelte';
   import Choice from '../ui/Choice.svelte';
@@ -43,7 +43,7 @@
 <PageTitle {title}>
   <div class="tools">
     <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))} onchoose={choose} />
-    <button class="button small" aria-label={shuffle} onclick={() => playQuery({ artist }, true)}><Shuffle size={16} /> <span>{shuffle}</span></button>
+    <button class="button small" aria-label={shuffle} onclick={() => (artist ? playQuery({ artist }, true) : shuffleAll())}><Shuffle size={16} /> <span>{shuffle}</span></button>
   </div>
 </PageTitle>
 {#if order === 'title'}<Letters error={pager.cursor ? null : pager.error} />{/if}

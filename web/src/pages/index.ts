@@ -16,6 +16,7 @@ const browsing = (name: keyof typeof import('../browsing')): Load => async () =>
 const lazyPages: Record<string, Load> = {
   '/albums': browsing('Albums'),
   '/album/{id}': browsing('Album'),
+  '/album/{id}/{version}': browsing('Album'),
   '/artists': browsing('Artists'),
   '/artist/{id}': browsing('Artist'),
   '/songs': browsing('Songs'),
@@ -24,6 +25,8 @@ const lazyPages: Record<string, Load> = {
   '/folders': () => import('./Folders.svelte'),
   '/folder/{id}': () => import('./Folder.svelte'),
   '/search': browsing('Search'),
+  '/mix/{id}': () => import('./Mix.svelte'),
+  '/person/{user}': () => import('./Person.svelte'),
   '/playlists': () => import('./Playlists.svelte'),
   '/playlist/new-smart': () => import('./SmartPlaylist.svelte'),
   '/playlist/{id}': () => import('./Playlist.svelte'),

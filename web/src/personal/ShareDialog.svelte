@@ -7,7 +7,8 @@
   import CopyField from '../ui/CopyField.svelte';
   import Dialog from '../ui/Dialog.svelte';
 
-  let { item, name }: { item: ShareItem; name: string } = $props();
+  /** `name` becomes public. `shownName`, which may name a version's owners, does not. */
+  let { item, name, shownName = name }: { item: ShareItem; name: string; shownName?: string } = $props();
 
   const dayMs = 86_400_000;
   const policy = new Answer(sharePolicy);
@@ -24,7 +25,11 @@
   }
 </script>
 
-<Dialog title={t('share.named', { name })} action={link || off ? undefined : t('settings.device.make')} {run}>
+<Dialog
+  title={t('share.named', { name: shownName })}
+  action={link || off ? undefined : t('settings.device.make')}
+  {run}
+>
   <p>{t(off ? 'share.off' : 'share.about')}</p>
   {#if link}
     <CopyField label={t('share.link')} value={link} qr />

@@ -12,8 +12,8 @@ export function startRadio(kind: RadioSeed['kind'], id: string, first?: Song): v
   if (first && first.id !== player.song?.id) player.playSongs([first]);
   else if (first && !player.playing) player.play();
   const radio = { kind, id };
-  const loading = radioSongs({ entries: [], radio }).then((found) => {
-    const songs = found.filter((song) => song.id !== player.song?.id);
+  const heard = player.queue.entries.slice(0, player.queue.index + 1).map(({ song }) => song);
+  const loading = radioSongs({ entries: [], radio }, heard).then((songs) => {
     if (songs.length === 0) throw new Explained(t('radio.none'));
     if (player.playing) toast(t('radio.follows'));
     return songs;

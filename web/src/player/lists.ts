@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Plays lists that a page has loaded only in part, or not at all.
-import { songs, type Query } from '../api/client';
+import { album, songs, type Query } from '../api/client';
 import type { Pager } from '../api/pager.svelte';
 import { ranked, type Ranking } from '../api/personal';
 import type { ArtistDetail, Page, Song } from '../api/types';
-import { inAlbumOrder } from '../library/offline';
+import { discography } from '../credits/releases';
+import { byTrack, inAlbumOrder, listedAlbum } from '../library/offline';
 import { attempt } from '../ui/attempt';
+import { nextPage } from './continuation';
 import { player } from './player.svelte';
-import { inRandomOrder, lengthMax, restPageSize, type SongList } from './queue';
+import { inRandomOrder, lengthMax, restPageSize, type Rest, type SongList } from './queue';
 
 export const pageSizeMax = 500;
 
@@ -35,6 +37,15 @@ export function playQuery(wanted: Query, shuffled = false): Promise<boolean> {
   }, shuffled);
 }
 
+/** The whole library, without spoken word and the listener's skipped genres. */
+export function shuffleAll(): Promise<boolean> {
+  const rest: Rest = { query: inRandomOrder({}, Math.random), cursor: null, drawn: true };
+  return play(async () => {
+    const { items, next } = await nextPage(rest, []);
+    return { songs: items, rest: next === null ? null : { ...rest, cursor: next } };
+  }, true);
+}
+
 /** Plays from a row of a list that `pager` loads with this query of /songs. */
 export function playPaged(query: Query, pager: Pager<Song>, index: number): void {
   player.playSongs(pager.items, index, 0, pager.done ? null : { query, cursor: pager.cursor });
@@ -49,12 +60,25 @@ export function playRanked(order: Ranking, shuffled = false): Promise<boolean> {
 
 /** Album by album, as the artist's page lists them; then the songs without an album. Pure. */
 export function inArtistOrder(artist: Pick<ArtistDetail, 'albums' | 'appears_on'>, all: readonly Song[]): Song[] {
-  const ranks = new Map([...artist.albums, ...artist.appears_on].map(({ id }, rank) => [id, rank]));
-  const rankOf = ({ album_id }: Song): number => (album_id ? (ranks.get(album_id) ?? ranks.size) : ranks.size + 1);
-  return inAlbumOrder(all).sort((a, b) => rankOf(a) - rankOf(b));
+  const listed = [...discography(artist.albums).flatMap(({ albums }) => albums), ...artist.appears_on];
+  const ranks = new Map(listed.map(({ id }, rank) => [id, rank]));
+  const rankOf = (song: Song): number =>
+    song.album_id ? (ranks.get(listedAlbum(song)!) ?? ranks.size) : ranks.size + 1;
+  return inAlbumOrder(all).sort((a, b) => rankOf(a) - rankOf(b) || (rankOf(a) < ranks.size ? byTrack(a, b) : 0));
+}
+
+const groupLookupsMax = 40;
+
+/** A track's best copy may belong to a version that the artist's page does not list. */
+async function withGroups(artist: ArtistDetail, all: Song[]): Promise<Song[]> {
+  const unlisted = new Set(all.flatMap((song) => listedAlbum(song) ?? []));
+  for (const { id } of [...artist.albums, ...artist.appears_on]) unlisted.delete(id);
+  const groups = await Promise.all([...unlisted].slice(0, groupLookupsMax).map((id) => album(id).catch(() => null)));
+  const tracks = new Map(groups.flatMap((group) => group?.songs ?? []).map((song) => [song.id, song]));
+  return all.map((song) => tracks.get(song.id) ?? song);
 }
 
 export function playArtist(artist: ArtistDetail): Promise<boolean> {
   const read = (cursor: string | null): Promise<Page<Song>> => songs({ artist: artist.id, limit: pageSizeMax, cursor });
-  return play(async () => ({ songs: inArtistOrder(artist, await allPages(read)) }), false);
+  return play(async () => ({ songs: inArtistOrder(artist, await withGroups(artist, await allPages(read))) }), false);
 }

@@ -28,6 +28,8 @@ export interface RadioSeed {
 export interface Rest {
   query: Query;
   cursor: string | null;
+  /** Shuffle all: the songs come from /me/shuffle where that is possible. */
+  drawn?: true;
 }
 
 export interface SongList {

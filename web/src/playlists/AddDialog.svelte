@@ -7,6 +7,7 @@
   import { joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
   import { syncDownloads } from '../library/download_sync.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { current, reloadPage } from '../router.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
@@ -83,7 +84,8 @@
       <label class="check"
         ><input type="radio" name="playlist" value={one.id} bind:group={target} />
         <span class="cut"
-          >{one.name} <span class="muted">· {joined(!one.owned && one.owner, songCount(one.song_count))}</span></span
+          >{one.name}
+          <span class="muted">· {joined(!one.owned && nameOf(one.owner), songCount(one.song_count))}</span></span
         ></label
       >
     {/each}

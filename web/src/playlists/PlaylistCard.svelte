@@ -3,6 +3,7 @@
   import type { PlaylistInfo } from '../api/personal';
   import { joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import Cover from '../ui/Cover.svelte';
 
   let { playlist, detail }: { playlist: PlaylistInfo; detail?: string } = $props();
@@ -12,7 +13,8 @@
   <Cover song={playlist.cover_song} seed={playlist.id} size={220} />
   <span class="name cut">{playlist.name}</span>
   <span class="muted cut"
-    >{detail ?? joined(playlist.owner, playlist.smart && t('smart.badge'), songCount(playlist.song_count))}</span
+    >{detail ??
+      joined(nameOf(playlist.owner), playlist.smart && t('smart.badge'), songCount(playlist.song_count))}</span
   >
 </a>
 

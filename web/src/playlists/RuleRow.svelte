@@ -3,6 +3,7 @@
 <script lang="ts">
   import type { PlaylistInfo } from '../api/personal';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import FieldOptions from './FieldOptions.svelte';
   import { operators, typeOf, type Operator } from './smart_fields';
   import { changed, inputOf, type Condition } from './smart_rules';
@@ -32,7 +33,7 @@
         <option value={rule.value}>{rule.value ? t('smart.playlist_gone') : ''}</option>
       {/if}
       {#each playlists as { id, name, owner, owned } (id)}
-        <option value={id}>{owned ? name : `${name} · ${owner}`}</option>
+        <option value={id}>{owned ? name : `${name} · ${nameOf(owner)}`}</option>
       {/each}
     </select>
   {:else if input === 'days'}

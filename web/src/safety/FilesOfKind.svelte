@@ -4,6 +4,7 @@
   import type { AlbumFiles, FolderCard, FolderChanges } from '../api/safety';
   import { t } from '../i18n/index.svelte';
   import { serverText } from '../i18n/server';
+  import { nameOf } from '../people/names.svelte';
   import Command from '../ui/Command.svelte';
   import Entry from '../ui/Entry.svelte';
   import Fold from '../ui/Fold.svelte';
@@ -30,7 +31,7 @@
 {/snippet}
 
 <Panel title={t(`files.${kind}.count`, { n: list.count })} about={t(`files.${kind}.about`)}>
-  {#if kind === 'changed' && !onaccept}<p class="muted">{t('files.owner_only', { user: folder.owner })}</p>{/if}
+  {#if kind === 'changed' && !onaccept}<p class="muted">{t('files.owner_only', { user: nameOf(folder.owner) })}</p>{/if}
   <div>
     <Limited items={list.albums} first={5} key={(album) => album.directory}>
       {#snippet item({ directory, command, files })}

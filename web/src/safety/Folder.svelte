@@ -4,6 +4,7 @@
   import type { FolderCard, FolderStatus } from '../api/safety';
   import { bytes, date, joined } from '../format';
   import { language, t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import Bar from './Bar.svelte';
   import Card from './Card.svelte';
   import FolderDetails from './FolderDetails.svelte';
@@ -15,7 +16,7 @@
   const share = $derived(backupShare(folder));
   const about = $derived(
     joined(
-      t('folders.whose', { user: folder.owner, node: folder.node }),
+      t('folders.whose', { user: nameOf(folder.owner), node: folder.node }),
       folder.files !== undefined && t('folders.files', { n: folder.files }),
       !!folder.bytes && bytes(folder.bytes),
     ),

@@ -9,6 +9,7 @@
   import { connection } from '../library/connection.svelte';
   import { kept } from '../library/kept.svelte';
   import { movementFirst } from '../library/works';
+  import { nameOf } from '../people/names.svelte';
   import { player } from '../player/player.svelte';
   import Cover from '../ui/Cover.svelte';
   import { openDialog } from '../ui/dialogs.svelte';
@@ -137,7 +138,7 @@
       <span class="names">
         <button class="cut" class:playing aria-current={playing || undefined} onclick={() => player.playEntry(entry.key)}
           aria-label={t('song.play', { title: movementFirst(entry.song.title), artist: entry.song.artist })}>{movementFirst(entry.song.title)}</button>
-        <span class="cut muted small">{#if entry.addedBy}<span>{t('together.added_by', { user: entry.addedBy })}</span>{' · '}{/if}{entry.song.artist}</span>
+        <span class="cut muted small">{#if entry.addedBy}<span>{t('together.added_by', { user: nameOf(entry.addedBy) })}</span>{' · '}{/if}{entry.song.artist}</span>
       </span>
       <span class="figures muted small time">{clock(entry.song.duration_ms / 1000)}</span>
       <span class="tools">

@@ -1,10 +1,11 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
   What stands around every page. -->
 <script lang="ts">
-  import type { Snippet } from 'svelte';
+  import { untrack, type Snippet } from 'svelte';
   import { t, withTexts } from '../i18n/index.svelte';
   import { connection } from '../library/connection.svelte';
   import Unreachable from '../library/Unreachable.svelte';
+  import { refreshPeople } from '../people/names.svelte';
   import { startSync } from '../personal/sync.svelte';
   import { player } from '../player/player.svelte';
   import { closeOnBack, refreshPage } from '../router.svelte';
@@ -35,6 +36,9 @@
   });
 
   startSync(session.originalName!);
+  $effect(() => {
+    if (connection.reachable) void untrack(refreshPeople);
+  });
   const covered = $derived(open && player.song !== null);
   $effect(() => (covered ? closeOnBack(() => (open = false)) : undefined));
 

@@ -3,6 +3,7 @@
   import { untrack } from 'svelte';
   import { t } from '../i18n/index.svelte';
   import { connection } from '../library/connection.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { listedPlaylists, refreshPlaylists } from '../playlists/listed.svelte';
   import { current } from '../router.svelte';
   import { session } from '../session.svelte';
@@ -40,7 +41,7 @@
           <a href="playlist/{id}" title={name} aria-current={current().path === `/playlist/${id}` ? 'page' : undefined}>
             <span class="cover"><Cover song={cover_song} seed={id} size={22} --cover-radius="5px" /></span>
             <span class="cut">{name}</span>
-            {#if owner !== session.current?.user}<small class="cut">{owner}</small>{/if}
+            {#if owner !== session.current?.user}<small class="cut">{nameOf(owner)}</small>{/if}
           </a>
         </li>
       {/each}

@@ -4,8 +4,7 @@
   import LibraryBig from '@lucide/svelte/icons/library-big';
   import { t } from '../i18n/index.svelte';
   import { current } from '../router.svelte';
-  import { session } from '../session.svelte';
-  import { favorites, home, isAt, playlists, shelves, upload } from './places';
+  import { favorites, home, isAt, playlists, search, shelves } from './places';
 
   const shelf = {
     path: '/albums',
@@ -13,7 +12,7 @@
     icon: LibraryBig,
     also: shelves.flatMap((place) => [place.path, ...place.also]),
   } as const;
-  const tabs = $derived([home, shelf, playlists, favorites, ...(session.mayUpload ? [upload] : [])]);
+  const tabs = [home, search, shelf, playlists, favorites];
 </script>
 
 <nav aria-label={t('nav.main')}>

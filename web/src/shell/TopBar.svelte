@@ -18,6 +18,7 @@
   import { live } from '../together/live.svelte';
   import Menu from '../ui/Menu.svelte';
   import Brand from './Brand.svelte';
+  import { upload } from './places';
 
   let words = $state('');
   $effect(() => {
@@ -51,6 +52,7 @@
   <Menu label={t('account.menu', { user: session.current?.user ?? '' })}>
     {#snippet button()}<User size={24} strokeWidth={1.7} />{/snippet}
     <a role="menuitem" href="account"><User size={18} /> {t('nav.account')}</a>
+    {#if session.mayUpload}<a role="menuitem" href="upload"><upload.icon size={18} /> {t(upload.label)}</a>{/if}
     {#if session.isAdmin}<a role="menuitem" href="admin"><Shield size={18} /> {t('nav.admin')}</a>{/if}
     <a role="menuitem" href="network"><Orbit size={18} /> {t('nav.network')}</a>
     <a role="menuitem" href="settings"><Settings size={18} /> {t('nav.settings')}</a>

@@ -11,11 +11,13 @@ import Mic from '@lucide/svelte/icons/mic-vocal';
 import Music from '@lucide/svelte/icons/music';
 import Orbit from '@lucide/svelte/icons/orbit';
 import Radio from '@lucide/svelte/icons/radio';
+import Search from '@lucide/svelte/icons/search';
 import Shapes from '@lucide/svelte/icons/shapes';
 import Shield from '@lucide/svelte/icons/shield';
 
 /** The places of the player; `also`: paths that belong to one. */
 export const home = { path: '/', label: 'nav.home', icon: House, also: [] as string[] } as const;
+export const search = { path: '/search', label: 'search.label', icon: Search, also: [] } as const;
 export const favorites = { path: '/favorites', label: 'nav.favorites', icon: Heart, also: [] } as const;
 export const library = [
   { path: '/albums', label: 'nav.albums', icon: Disc, also: ['/album/'] },

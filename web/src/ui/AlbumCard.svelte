@@ -6,6 +6,7 @@
   import { album as albumOf } from '../api/client';
   import type { Album, Highlight } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import Favorite from '../personal/Favorite.svelte';
   import { player } from '../player/player.svelte';
   import Cover from './Cover.svelte';
@@ -49,7 +50,7 @@
   {:else}
     <a class="muted cut" href="artist/{album.artist_id}"><Highlighted text={album.artist} field="artist" highlights={album.highlights} /></a>
   {/if}
-  {#if addedBy}<span class="muted cut">{t('credits.added_by', { name: addedBy })}</span>{/if}
+  {#if addedBy}<span class="muted cut">{t('credits.added_by', { name: nameOf(addedBy) })}</span>{/if}
   <Menu label={t('song.more', { title })} context>
     {#snippet heading()}<Subject {title} detail={album.artist} song={album.cover_song} version={album.cover_hash} seed={album.id} />{/snippet}
     {#if !player.onlyAdds}<button role="menuitem" onclick={play}><Play size={18} /> {t('album.play_button')}</button>{/if}
@@ -62,6 +63,7 @@
 <style>
   article {
     display: grid;
+    align-content: start;
     min-width: 0;
   }
   .picture {

@@ -11,6 +11,7 @@
   import { t } from '../i18n/index.svelte';
   import { connection } from '../library/connection.svelte';
   import { kept } from '../library/kept.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { annotations } from '../personal/annotations.svelte';
   import { player } from '../player/player.svelte';
   import ArtistLinks from './ArtistLinks.svelte';
@@ -56,7 +57,7 @@
     <button class="title" aria-label={t(player.onlyAdds ? 'together.add.song' : 'song.play', { title: name ?? song.title, artist: song.artist })}
       aria-current={current || undefined} onclick={onplay}><span class="clamp"><Highlighted text={shortTitle ?? song.title} field="title" highlights={song.highlights} /></span></button>
     <span class="byline muted"><span class="artist cut">{#if song.missing}<strong title={t('song.missing.why')}>{t('song.missing')}</strong>{' · '}{/if}<ArtistLinks {song} /></span>
-      {#if addedBy}<span class="adder cut" title={t('credits.added_by', { name: addedBy })}><User size={13} role="img" aria-label={t('credits.filter')} /> {addedBy}</span>{/if}</span>
+      {#if addedBy}<span class="adder cut" title={t('credits.added_by', { name: nameOf(addedBy) })}><User size={13} role="img" aria-label={t('credits.filter')} /> {nameOf(addedBy)}</span>{/if}</span>
   </span>
   {#if showAlbum}
     <span class="album muted cut">

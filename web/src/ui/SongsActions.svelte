@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The buttons of an album or playlist. The children are further menu items. -->
+  The buttons of an album, playlist or mix. The children are further menu items. -->
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import type { Snippet } from 'svelte';
@@ -15,12 +15,14 @@
   interface Props {
     songs: Song[];
     name: string;
-    item: ShareItem;
+    item?: ShareItem;
+    /** The album is one version, which the listener has opened. */
+    exact?: boolean;
     playlist?: Playlist;
-    icons: Snippet;
-    children: Snippet;
+    icons?: Snippet;
+    children?: Snippet;
   }
-  let { songs, name, item, playlist, icons, children }: Props = $props();
+  let { songs, name, item, exact, playlist, icons, children }: Props = $props();
 </script>
 
 <div class="actions">
@@ -29,11 +31,11 @@
     onplay={(shuffled) => (shuffled ? player.playShuffled(songs) : player.playSongs(songs))}
   />
   <DownloadButton {songs} {playlist} />
-  {@render icons()}
+  {@render icons?.()}
   <Menu label={t('song.more', { title: name })}>
     {#snippet button()}<Ellipsis size={22} />{/snippet}
     {#snippet heading()}<strong class="cut">{name}</strong>{/snippet}
-    {#if songs.length > 0}<SongsItems songs={() => songs} {name} {item} />{/if}
-    {@render children()}
+    {#if songs.length > 0}<SongsItems songs={() => songs} {name} {item} {exact} />{/if}
+    {@render children?.()}
   </Menu>
 </div>

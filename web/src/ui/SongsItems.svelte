@@ -12,6 +12,7 @@
   import { t } from '../i18n/index.svelte';
   import { startRadio } from '../personal/radio';
   import { player } from '../player/player.svelte';
+  import { withVersion } from '../versions/choose';
   import { attempt } from './attempt';
   import { openDialog } from './dialogs.svelte';
   import ExplainedItem from './ExplainedItem.svelte';
@@ -22,20 +23,31 @@
     name: string;
     /** Without one, there is no radio and no share link. */
     item?: ShareItem;
+    /** The album is one version, which the listener has opened. */
+    exact?: boolean;
   }
-  let { songs, name, item }: Props = $props();
+  let { songs, name, item, exact }: Props = $props();
 
   /** The menu is gone by the time that the songs arrive, so the props are read first. */
-  function withSongs(use: (all: Song[], title: string, shared?: ShareItem) => unknown) {
-    const [read, title, shared] = [songs(), name, item];
-    void attempt(async () => use(await read, title, shared));
+  function withSongs(use: (all: Song[], title: string) => unknown) {
+    const [read, title] = [songs(), name];
+    void attempt(async () => use(await read, title));
   }
   const queue = (where: 'next' | 'last') => withSongs((all, title) => player.add(all, where, title));
   const addToPlaylist = () => withSongs((all) => openDialog(import('../playlists/AddDialog.svelte'), { songs: all }));
-  const saveZip = () =>
-    withSongs(async (all, title, shared) =>
-      (await import('../library/zip')).saveZip(title, all, shared?.type === 'album'),
-    );
+
+  function saveZip() {
+    const save = async (all: Song[], title: string, isAlbum = false) =>
+      (await import('../library/zip')).saveZip(title, all, isAlbum);
+    if (item?.type !== 'album') return withSongs(save);
+    withVersion({ id: item.id, exact, title: t('zip.save') }, (one) => save(one.songs, one.title, true));
+  }
+  function share(shared: ShareItem) {
+    const open = (id: string, title: string, shownName = title) =>
+      openDialog(import('../personal/ShareDialog.svelte'), { item: { ...shared, id }, name: title, shownName });
+    if (shared.type !== 'album') return open(shared.id, name);
+    withVersion({ id: shared.id, exact, title: t('share.action') }, (one, named) => open(one.id, one.title, named));
+  }
 </script>
 
 {#if player.mayControl}
@@ -48,7 +60,7 @@
     <Radio size={18} />
     {t('radio.start')}
   </button>
-  <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item, name })}>
+  <button role="menuitem" onclick={() => share(item)}>
     <Share size={18} />
     {t('share.action')}
   </button>

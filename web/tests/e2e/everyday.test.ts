@@ -90,7 +90,10 @@ it('an invitation lets a friend choose a name and a password, once', async () =>
   await friend.getByText('Latest addition').waitFor();
   await friend.waitForFunction(() => navigator.serviceWorker.controller !== null);
   expect(friend.url()).toBe(`${node.url}/`);
-  expect(await friend.getByRole('link', { name: 'Upload' }).count()).toBe(0);
+  await button(friend, 'Account of ana').click();
+  await friend.getByRole('menuitem', { name: 'Settings' }).waitFor();
+  expect(await friend.locator('a[href$="upload"]').count()).toBe(0);
+  await friend.keyboard.press('Escape');
   ({ token } = await logIn('ana', password));
 
   const late = await visitor(browser);
@@ -367,13 +370,14 @@ it('lets the admin revoke an invitation, and reset, disable and delete an accoun
   await button(admin, 'More options for guest').waitFor({ state: 'detached' });
 });
 
-it('gives the friend the Upload tab when the admin changes the role', async () => {
+it('offers the friend Upload when the admin changes the role', async () => {
   await admin.goto(`${node.url}/admin/users`);
   await button(admin, 'More options for ana').click();
   await admin.getByRole('menuitemradio', { name: 'Uploader' }).click();
   await admin.getByRole('listitem').filter({ hasText: 'ana' }).getByText('Uploader').first().waitFor();
   await friend.reload();
-  await friend.getByRole('link', { name: 'Upload' }).waitFor();
+  await button(friend, 'Account of ana').click();
+  await friend.getByRole('menuitem', { name: 'Upload' }).waitFor();
 });
 
 it('plays, browses and searches downloads while the node is down, and removes an album at once', async () => {

@@ -31,7 +31,7 @@ it('sends the letter of a list for its first page only', async () => {
   vi.stubGlobal('fetch', fetcher);
   await songs({ start: 'M', cursor: null });
   await songs({ start: 'M', cursor: 'x' });
-  expect(fetcher.mock.calls.map(([url]) => url)).toEqual(['api/v1/songs?start=M', 'api/v1/songs?cursor=x']);
+  expect(fetcher.mock.calls.map(([url]) => url)).toEqual(['api/v1/songs?start=M&grouped=true', 'api/v1/songs?cursor=x&grouped=true']);
 });
 
 describe('a log-in', () => {

@@ -1,0 +1,32 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  What the search page offers before anything is typed. -->
+<script lang="ts">
+  import { Answer } from '../api/pager.svelte';
+  import { ranked } from '../api/personal';
+  import type { Genre } from '../api/types';
+  import { t } from '../i18n/index.svelte';
+  import FriendLinks from '../people/FriendLinks.svelte';
+  import ArtistCard from '../ui/ArtistCard.svelte';
+  import GenreTiles from '../ui/GenreTiles.svelte';
+  import Grid from '../ui/Grid.svelte';
+  import Section from '../ui/Section.svelte';
+
+  let { genres }: { genres: Genre[] } = $props();
+
+  const shownMax = 12;
+  const artists = new Answer(() => ranked('artists', 'recent', shownMax));
+  const largest = $derived([...genres].sort((a, b) => b.song_count - a.song_count).slice(0, shownMax));
+</script>
+
+<p class="muted">{t('search.hint')}</p>
+{#if artists.value?.items.length}
+  <Section title={t('order.recent')}>
+    <Grid row small
+      >{#each artists.value.items as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid
+    >
+  </Section>
+{/if}
+<FriendLinks />
+{#if largest.length > 0}
+  <Section title={t('nav.genres')} href="genres"><GenreTiles genres={largest} /></Section>
+{/if}
