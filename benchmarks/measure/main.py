@@ -18,7 +18,7 @@ sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(R
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
-from measure import analysis, backup, backup_costs, backup_journey  # noqa: E402
+from measure import analysis, backup, backup_costs, backup_journey, radio  # noqa: E402
 from measure import (audio, cluster, cluster_search, datasets, documents, failover, folders, idle, machine,  # noqa: E402
                      manual, memory, million, nginx, overload, peers, personal, relay, release, repair, reupload, search,
                      slow_links, smoke, subsonic_api, table, together, transcode, upload, web)
@@ -38,7 +38,8 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "backup-traffic": backup_costs.traffic_rows, "backup-link": backup_costs.link_rows,
           "backup-seed": backup_costs.seed_rows, "backup-writes": backup_costs.write_rows,
           "backup-album": backup_costs.album_rows, "backup-journey": backup_journey.rows,
-          "together": together.rows}
+          "together": together.rows, "radio": radio.speed_rows, "radio-quality": radio.quality_rows,
+          "grouping": radio.grouping_rows}
 OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
                 "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore", "together",
                 "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album", "backup-journey"}

@@ -15,6 +15,7 @@
 #include "core/log.hpp"
 #include "core/system_timers.hpp"
 #include "distributed/analysis/shared_analysis.hpp"
+#include "distributed/analysis/sound_exchange.hpp"
 #include "distributed/catch_up/catch_up_file.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"
 #include "distributed/cluster_health.hpp"
@@ -99,6 +100,7 @@ struct Music::Parts {
   std::unique_ptr<MemberUpkeep> upkeep;
   std::unique_ptr<search::ClusterSearch> searcher;
   std::unique_ptr<SharedAnalysis> analysis;
+  std::unique_ptr<SoundExchange> sounds;
   std::unique_ptr<DistributedLibrary> library;
   std::unique_ptr<cluster::ClusterAccounts> accounts;
   std::unique_ptr<MemberBook> members;
@@ -212,6 +214,11 @@ Result<void> Music::Parts::open_member() {
       SharedAnalysis::Parts{options.local.analyser(), member->directory(), options.cluster.peers(), clock,
                             [this] { return member->settings(); }});
   analysis->serve(options.cluster.handlers());
+  sounds = std::make_unique<SoundExchange>(
+      SoundExchange::Parts{options.local.analyser().sounds(), options.cluster.peers(),
+                           [this] { return member->directory().neighbours(); }, options.local.rows(), clock,
+                           timers, boost::asio::make_strand(options.io), options.blocking});
+  sounds->serve(options.cluster.handlers());
   library = std::make_unique<DistributedLibrary>(options.local, member->replicator(), member->remote_songs(),
                                                  *searcher, member->catch_up());
   return {};
@@ -387,11 +394,13 @@ void Music::start() {
   parts_->member->start();
   parts_->searcher->start();
   parts_->options.local.analyser().share_with(*parts_->analysis);
+  parts_->sounds->start();
   parts_->members->start();
 }
 
 Task<void> Music::stop() {
   co_await parts_->members->stop();
+  co_await parts_->sounds->stop();
   co_await parts_->options.local.analyser().stop();
   co_await parts_->searcher->stop();
   co_await parts_->member->stop();

@@ -63,9 +63,11 @@
 #include "services/blobs/blob_store.hpp"
 #include "services/folders/restore/restore_state.hpp"
 #include "services/formats/song_limits.hpp"
+#include "services/library/analyser.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/scrub/local_scrub.hpp"
 #include "services/listeners/eraser.hpp"
+#include "services/radio/recommender.hpp"
 #include "services/transcoding/sandbox_transcoder.hpp"
 #include "views/http_server.hpp"
 #include "web/site.hpp"
@@ -221,6 +223,7 @@ struct Node::Parts {
   std::unique_ptr<operations::Domain> cluster_domain;  ///< likewise
   std::unique_ptr<services::accounts::UserManager> users;
   core::SystemTimers timers;
+  std::unique_ptr<services::radio::Recommender> recommender;
   std::unique_ptr<services::listeners::Eraser> eraser;
   std::unique_ptr<core::Background> erasing;
   bool began_cluster = false;
@@ -432,6 +435,10 @@ void Node::Parts::open_personal_data() {
   personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
                                                  music ? music->library() : *library, accounts(), clock,
                                                  feature_level, io.get_executor(), blocking.get_executor());
+  recommender = std::make_unique<services::radio::Recommender>(
+      services::radio::Recommender::Parts{music ? music->library() : *library, personal_data->listeners(),
+                                          library->analyser().sounds(), clock, blocking.get_executor()},
+      distributed::rpc::SecureRandom().next());
   if (!cluster) return;
   const auto members = [this] {
     const auto view = cluster->document().view();
@@ -611,6 +618,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   dependencies.problems = problems.get();
   dependencies.folders = folders.get();
   dependencies.listeners = &personal_data->listeners();
+  dependencies.recommendations = recommender.get();
   transcoder = std::make_unique<services::transcoding::SandboxTranscoder>(
       services::transcoding::SandboxTranscoder::Options{.library = everything,
                                                         .media = library->media(),

@@ -35,7 +35,7 @@ class PersonalData {
                     [&accounts](std::string_view user) { return accounts.principal_of(user); },
                     std::move(feature_level), std::move(blocking)}) {}
 
-  core::Listeners& listeners() { return listeners_; }
+  services::listeners::StoredListeners& listeners() { return listeners_; }
   services::listeners::Store& store() { return *store_; }
   services::notices::Hub& hub() { return hub_; }
   services::listening::Sessions& sessions() { return sessions_; }

@@ -4,7 +4,6 @@
 #include "core/listeners/playlists.hpp"
 #include "core/listeners/presence.hpp"
 #include "core/listeners/radio_stations.hpp"
-#include "core/listeners/recommendations.hpp"
 #include "core/listeners/resume_points.hpp"
 #include "core/listeners/shares.hpp"
 #include "core/listeners/stars_and_plays.hpp"
@@ -19,7 +18,6 @@ class Listeners : public StarsAndPlays,
                   public Playlists,
                   public ResumePoints,
                   public Shares,
-                  public RadioStations,
-                  public Recommendations {};
+                  public RadioStations {};
 
 }  // namespace kadenza::core

@@ -23,5 +23,6 @@ kadenza_library(kadenza_operations COLD
     kadenza_distributed kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_connectivity
     kadenza_distributed_control kadenza_distributed_domain kadenza_distributed_enrolment
     kadenza_services_accounts kadenza_services_folder_trees kadenza_services_folders kadenza_services_library kadenza_services_listeners kadenza_services_scrobbling
+    kadenza_services_radio
     kadenza_interface kadenza_views kadenza_net Boost::json fmt::fmt)
 target_compile_definitions(kadenza_operations PRIVATE KADENZA_VERSION="${PROJECT_VERSION}")

@@ -27,6 +27,7 @@ class logger;
 
 namespace kadenza::core {
 class Listeners;
+class Recommendations;
 class ListeningSessions;
 class Scrobbling;
 class Transcoder;
@@ -50,13 +51,14 @@ struct Environment {
   core::Accounts& accounts;
   core::Network* network;  ///< null = this node is alone
   Site site;
-  std::function<std::string()> web_authority;  ///< may be null
-  ProblemSource* problems;                     ///< likewise
-  HealthSource* health;                        ///< likewise
-  FolderSource* folders = nullptr;             ///< likewise
-  core::Users* users;                          ///< likewise
-  core::Listeners* listeners;                  ///< likewise
-  core::Transcoder* transcoder;                ///< likewise
+  std::function<std::string()> web_authority;        ///< may be null
+  ProblemSource* problems;                           ///< likewise
+  HealthSource* health;                              ///< likewise
+  FolderSource* folders = nullptr;                   ///< likewise
+  core::Users* users;                                ///< likewise
+  core::Listeners* listeners;                        ///< likewise
+  core::Recommendations* recommendations = nullptr;  ///< set with `listeners`
+  core::Transcoder* transcoder;                      ///< likewise
   /// As in HttpDependencies.
   std::function<core::Task<core::Result<std::string>>(
       std::string name, std::optional<std::string> friend_name, std::chrono::seconds)>

@@ -2,6 +2,7 @@
 #include "views/grouping.hpp"
 
 #include <memory>
+#include <sstream>
 #include <string>
 #include <string_view>
 
@@ -32,6 +33,17 @@ core::Task<core::Result<std::shared_ptr<const core::Groups>>> groups_if(bool gro
 core::Task<std::shared_ptr<const core::Collections>> collections_of(Environment& environment) {
   if (environment.folders == nullptr) co_return std::make_shared<const core::Collections>();
   co_return co_await environment.folders->collections();
+}
+
+core::Audience audience_of(const Environment& environment, const core::Principal& user) {
+  auto profile = profile_of(environment, user);
+  core::Audience audience{user, {}};
+  std::istringstream lines(
+      profile.try_emplace(core::kSkippedGenresField, core::kSeasonalGenres).first->second);
+  for (std::string genre; std::getline(lines, genre);) {
+    if (!genre.empty()) audience.skipped_genres.push_back(genre);
+  }
+  return audience;
 }
 
 }  // namespace kadenza::views

@@ -8,6 +8,7 @@
 #include "core/groups.hpp"
 #include "core/music_library.hpp"
 #include "core/profile.hpp"
+#include "core/recommendations.hpp"
 #include "views/environment.hpp"
 #include "views/request.hpp"
 
@@ -19,6 +20,7 @@ core::Result<bool> flag_of(const Request& request, std::string_view name);
 
 core::Profile profile_of(const Environment& environment, const core::Principal& user);
 
+core::Audience audience_of(const Environment& environment, const core::Principal& user);
 /// Empty groups unless `grouped`.
 core::Task<core::Result<std::shared_ptr<const core::Groups>>> groups_if(bool grouped,
                                                                         core::MusicLibrary& library,

@@ -75,6 +75,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .folders = dependencies.folders,
                     .users = dependencies.users,
                     .listeners = dependencies.listeners,
+                    .recommendations = dependencies.recommendations,
                     .transcoder = dependencies.transcoder,
                     .invite_node = std::move(dependencies.invite_node),
                     .ingest = dependencies.ingest,

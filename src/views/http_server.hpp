@@ -29,6 +29,7 @@ class logger;
 
 namespace kadenza::core {
 class Listeners;
+class Recommendations;
 class ListeningSessions;
 class Scrobbling;
 class Transcoder;
@@ -57,12 +58,13 @@ struct HttpDependencies {
   Site site;                                      ///< the web player; empty = none
   /// The authority that listeners install, in PEM form, for GET /ca.pem; null or empty text = none.
   std::function<std::string()> web_authority;
-  ProblemSource* problems = nullptr;       ///< null = none
-  HealthSource* health = nullptr;          ///< null = none
-  FolderSource* folders = nullptr;         ///< null = none
-  core::Users* users = nullptr;            ///< null = no user management
-  core::Listeners* listeners = nullptr;    ///< null = no personal data
-  core::Transcoder* transcoder = nullptr;  ///< null = no transcoding
+  ProblemSource* problems = nullptr;                 ///< null = none
+  HealthSource* health = nullptr;                    ///< null = none
+  FolderSource* folders = nullptr;                   ///< null = none
+  core::Users* users = nullptr;                      ///< null = no user management
+  core::Listeners* listeners = nullptr;              ///< null = no personal data
+  core::Recommendations* recommendations = nullptr;  ///< needed with `listeners`
+  core::Transcoder* transcoder = nullptr;            ///< null = no transcoding
   /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
   std::function<core::Task<core::Result<std::string>>(
       std::string name, std::optional<std::string> friend_name, std::chrono::seconds)>

@@ -103,6 +103,8 @@ std::span<const Route> routes() {
     add(listening::annotation_routes());
     add(listening::backup_routes());
     add(listening::import_routes());
+    add(listening::people_routes());
+    add(listening::recommendation_routes());
     add(listening::playback_routes());
     add(listening::playlist_routes());
     add(listening::radio_routes());

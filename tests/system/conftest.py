@@ -26,7 +26,8 @@ urllib3.disable_warnings()
 JOURNEYS = {line for line in (REPOSITORY / "tests/journeys.txt").read_text().splitlines() if line.startswith("test_")}
 RELEASES = [commit[:7] for commit in (REPOSITORY / "tests/system/released/commits").read_text().split()]
 RELEASE_FIXTURES = {"first_released_binary": RELEASES[0], "second_released_binary": RELEASES[1],
-                    "pre_holds_released_binary": "ee4ac33", "pre_proof_released_binary": "baa607b"}
+                    "pre_holds_released_binary": "ee4ac33", "pre_proof_released_binary": "baa607b",
+                    "pre_groups_released_binary": "53add84"}
 
 
 def pytest_configure(config):
@@ -237,6 +238,12 @@ def pre_holds_released_binary():
 def pre_proof_released_binary():
     """The same for 0.6.0, the last release that lets an overwritten file expire without proof that its audio is kept."""
     return build_released(RELEASE_FIXTURES["pre_proof_released_binary"])
+
+
+@pytest.fixture(scope="session")
+def pre_groups_released_binary():
+    """The last release without groups and sound vectors."""
+    return build_released(RELEASE_FIXTURES["pre_groups_released_binary"])
 
 
 @pytest.fixture(scope="session", params=RELEASES)

@@ -98,25 +98,26 @@ def test_an_admin_limits_and_revokes_existing_links(home, ana, app, songs):
     assert not opens()
 
 
-def test_radio_needs_more_than_a_year_and_skips_spoken_word(home, ana):
+def test_radio_prefers_credits_and_playlists_to_a_year_and_skips_spoken_word(home, ana):
     def add(title, artist, **tags):
         song = home.stored(mp3.tune(sum(title.encode()), title=title, artist=artist, album=title, year=1999))
         assert not tags or home.request("PATCH", f"/songs/{song['id']}", json=tags).ok
         return song
 
-    def radio(path):
-        return sorted(song["title"] for song in ana.items(f"{path}/similar"))
+    def radio(path, limit=50):
+        return [song["title"] for song in ana.items(f"{path}/similar", limit=limit)]
 
     seed = add("Seed", "Solo", composers=["Writer"])
     add("Same year", "Stranger")
     spoken = [add("Chapter 1", "Solo"), add("Preface", "Solo", genres=["Audiobook"]),
               add("Book, Chapter 02", "Solo", genres=["Blues"]), add("Teil 1", "Solo", genres=["Hörbücher"]),
               add("Heckler", "Solo", genres=["Comedy"])]
-    assert radio(f"/songs/{seed['id']}") == []
+    played = radio(f"/songs/{seed['id']}")
+    assert "Same year" in played and not set(played) & {song["title"] for song in spoken}
     playlist = ana.new_playlist("Mix", [seed, add("Listed", "Neighbour"), *spoken])
-    add("Credited", "Interpreter", composers=["Writer"])
-    wait_until(lambda: radio(f"/songs/{seed['id']}") == ["Credited", "Listed"], "the credit is indexed")
-    assert radio(f"/playlists/{playlist['id']}") == ["Credited"]
+    home.finds(add("Credited", "Interpreter", composers=["Writer"]), "writer")
+    assert sorted(radio(f"/songs/{seed['id']}", 2)) == ["Credited", "Listed"]
+    assert radio(f"/playlists/{playlist['id']}", 1) == ["Credited"]
 
 
 def test_radio_varies(app, songs):

@@ -1,111 +1,146 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""How songs are grouped into albums and artists, and what old songs gain from being read again."""
-import math
+"""Two friends' collections are shown as one library, and stay two collections."""
+import itertools
+import os
 
 import pytest
-from fixtures import mp3
-from kadenza import BINARY, wait_until
+from cluster import Cluster
+from fixtures import collection, mp3
+from kadenza import wait_until
+from listening import User, ids
+from mutagen.id3 import USLT
+from subsonic import ACCOUNT_PASSWORD, new_app
+from test_folders import folder
+
+TITLES = ("Harbour", "Lantern", "Meadow", "Orchard")
+SEEDS = itertools.count(1)
 
 
-def tagged(seed, title, seconds=1.0, **frames):
-    """An MP3 file with these ID3 frames; a lower-case name is a TXXX description."""
-    named = [(name, mp3.text(value)) if name.isupper() else ("TXXX", mp3.text(f"{name}\0{value}"))
-             for name, value in frames.items()]
-    return mp3.id3([("TIT2", mp3.text(title)), *named]) + mp3.melody(seed, seconds)
+def rip(root, artist, album, tracks=3, seconds=4, **tags):
+    paths = [root / artist / album / f"{title}.mp3" for title in TITLES[:tracks]]
+    paths[0].parent.mkdir(parents=True)
+    for track, path in enumerate(paths, 1):
+        path.write_bytes(mp3.tune(next(SEEDS), seconds, title=path.stem, artist=artist, album=album, track=track, **tags))
+    return paths
 
 
-def names(node):
-    return [artist["name"] for artist in node.json("/artists")["items"]]
+def shown(user):
+    albums = (user.get(f"/albums/{album['id']}", grouped="true") for album in user.items("/albums", grouped="true"))
+    return sorted([song["track"] for song in album["songs"]] for album in albums)
 
 
-def albums(node):
-    return sorted((album["title"], album["year"], album["song_count"]) for album in node.json("/albums")["items"])
+def app_albums(app):
+    return app.getAlbumList2(type="newest", size=500)["albumList2"]["album"]
 
 
-def test_each_of_several_artists_has_a_page(new_node):
-    node = new_node()
-    for seed, artist in enumerate(["Edda", "Edda\0Finn", "Edda (feat. Salt & Stone)"]):
-        song = node.stored(tagged(seed, f"Song {seed}", TPE1=artist, TALB="Guests"))
-    assert albums(node) == [("Guests", None, 3)]
-    assert names(node) == ["Edda", "Finn", "Salt & Stone"]
-    guest = node.json(f"/artists/{song['artists'][1]['id']}")
-    assert (guest["song_count"], guest["albums"]) == (1, [])
-    assert [album["title"] for album in guest["appears_on"]] == ["Guests"]
-    node.request("DELETE", f"/songs/{song['id']}")
-    assert names(node) == ["Edda", "Finn"]
+@pytest.fixture
+def friends(new_node, tmp_path):
+    """Scans the folders `ana` and `bob`, each on its owner's node."""
+    def start():
+        users = []
+        for name, node in zip(("ana", "bob"), Cluster(new_node).grow(2)):
+            users.append(User.create(node, name, "uploader"))
+            wait_same(users)
+            wait_until(lambda: "problem" not in folder(node, "add", tmp_path / name, "--owner", name), "a scan")  # noqa: B023
+        wait_same(users)
+        return users
+
+    def wait_same(users):
+        wait_until(lambda: len({user.get("/totals")["songs"] for user in users}) == 1, "both nodes list all songs")
+
+    return start
 
 
-def test_apostrophes_do_not_split_an_artist_or_album(new_node):
-    node = new_node()
-    for seed, mark in enumerate("'’´"):
-        node.stored(tagged(seed, f"Song {seed}", TPE1=f"O{mark}Hara", TALB=f"Winter{mark}s End"))
-    assert names(node) == ["O'Hara"] and albums(node) == [("Winter's End", None, 3)]
+def test_an_album_that_both_own_is_listed_and_played_once(friends, tmp_path):
+    rip(tmp_path / "ana", "Björk", "Tides", genre="Hip-Hop")
+    rip(tmp_path / "ana", "Björk", "Tides (Live)", 2, genre="hiphop")
+    rip(tmp_path / "bob", "Bjork", "Tides (Deluxe Edition)", 4, 5, genre="Hip Hop")
+    ana, bob = friends()
+    assert shown(ana) == shown(bob) == [[1, 2], [1, 2, 3, 4]] and len(ana.items("/albums")) == 3
+    [artist], [_] = ana.items("/artists", grouped="true"), ana.items("/genres")
+    albums = {album["release_type"]: album for album in ana.get(f"/artists/{artist['id']}", grouped="true")["albums"]}
+    versions = ana.get(f"/albums/{albums['album']['id']}", grouped="true")["versions"]
+    assert [(one["owners"], one["formats"]) for one in versions] == [(["bob"], ["mp3"]), (["ana"], ["mp3"])]
+    assert ids(bob.items("/me/unplayed-albums")) == [albums["live"]["id"]]
+    wait_until(lambda: len(ana.get("/search", q="meadow")["songs"]) == 2, "both copies are indexed")
+    assert len(ana.get("/search", q="meadow", grouped="true")["songs"]) == 1
+
+    app = new_app(ana.node, "eva")
+    assert sorted(len(app.getAlbum(id=album["id"])["album"]["song"]) for album in app_albums(app)) == [2, 4]
+    assert len(app.search3(query="", songCount=500)["searchResult3"]["song"]) == 6
+
+    copies = [ana.get(f"/albums/{one['id']}")["songs"][0] for one in versions]
+    ana.do("PUT", f"/songs/{copies[1]['id']}/star")
+    for number, copy in enumerate(copies):
+        ana.play(copy, 1_700_000_000_000 + number)
+    [starred] = ana.items("/me/songs", grouped="true")
+    assert starred["annotation"]["plays"] == 2
+    ana.do("DELETE", f"/songs/{copies[0]['id']}/star")
+    assert ana.items("/me/songs") == []
 
 
-def test_artists_are_ordered_and_found_by_their_sort_names(new_node):
-    node = new_node()
-    node.stored(tagged(1, "One", TPE1="Dunlin"))
-    node.stored(tagged(2, "Two", TPE1="The Anvils"))
-    node.stored(tagged(3, "Three", TPE1="Zora Birch", TSOP="Birch, Zora"))
-    song = node.stored(tagged(4, "夜", TPE1="星野かなで", TSOP="Hoshino, Kanade"))
-    assert names(node) == ["The Anvils", "Zora Birch", "Dunlin", "星野かなで"]
-    hits = node.search("hoshino")
-    assert (hits["songs"][0]["id"], hits["artists"][0]["id"]) == (song["id"], song["artist_id"])
+@pytest.mark.parametrize("how", ["tagger", "player"])
+def test_correcting_a_spelling_keeps_both_copies_and_plays_one(friends, tmp_path, how):
+    rip(tmp_path / "ana", "Björk", "Tides")
+    paths = rip(tmp_path / "bob", "Bjork", "Tides", seconds=5)
+    ana, bob = friends()
+    his = [song for song in bob.items("/songs") if song["artist"] == "Bjork"]
+    if how == "player":
+        bob.do("PATCH", f"/albums/{his[0]['album_id']}", {"artist": "Björk"})
+    else:
+        for path in paths:
+            collection.retag(path, artist="Björk")
+        folder(bob.node, "scan")
+    wait_until(lambda: [song["artist"] for song in ana.items("/songs")] == ["Björk"] * 6, "the correction arrives")
+    assert shown(ana) == [[1, 2, 3]]
+    assert [album["song_count"] for album in ana.items("/albums")] == [3, 3]
 
 
-@pytest.mark.parametrize("ids", [False, True], ids=["years", "release ids"])
-def test_two_releases_of_one_name_stay_apart(new_node, ids):
-    node, files = new_node(), []
-    for release, year in enumerate((1994, 1994 if ids else 2008)):
-        more = {"MusicBrainz Album Id": f"{release}" * 8 + "-0000-0000-0000-000000000000"} if ids else {}
-        for track, title in enumerate(["Intro", f"Own {release}", f"Bonus {release}"][:2 + release], 1):
-            frames = {"TPE1": "Band", "TALB": "Band", "TDRC": year, "TRCK": track} | more
-            files.append(tagged(len(files), title, 1 + 5 * release, **frames))
-    assert [node.upload(file).status_code for file in files * 2] == [201] * 5 + [200] * 5
-    assert albums(node) == [("Band", 1994, 2), ("Band", 1994 if ids else 2008, 3)]
+def test_a_second_copy_adds_genres_and_lyrics_and_is_not_new_to_its_owner(friends, tmp_path):
+    first, second = rip(tmp_path / "ana", "Anvils", "Tides", 2, genre="Folk", year=1999)
+    worded, lossless = rip(tmp_path / "bob", "Anvils", "Tides", 2, genre="Rock", year=2011)
+    collection.add_frames(worded, USLT(encoding=3, lang="eng", text="Some words"))
+    collection.retag(collection.convert(second, lossless.with_suffix(".flac")), genre="Rock", date="2011")
+    lossless.unlink()
+    ana, bob = friends()
+    wait_until(lambda: [song["genres"] for song in ana.items("/songs")] == [["Folk", "Rock"]] * 2, "the genres add up")
+    assert [song["year"] for song in ana.items("/songs")] == [1999] * 2
+    assert "Some words" in str(collection.lyrics(bob.node, collection.songs(bob.node)[first.stem]))
+    wait_until(lambda: bob.items("/me/unplayed-albums") == [], "his folder counts as his")
+    assert ana.request("GET", "/people/bob").status_code == 404, "his folder is not browsable"
 
 
-def test_years_alone_do_not_split_an_album(new_node):
-    node = new_node()
-    for track in range(1, 5):
-        node.stored(tagged(track, f"Hit {track}", TPE1="Band", TALB="Best Of", TDRC=1990 + track, TRCK=track))
-    assert albums(node) == [("Best Of", 1994, 4)]
+def test_a_first_scan_dates_albums_by_their_files(friends, tmp_path):
+    for name, album, time in (("ana", "New", 1.7e9), ("ana", "Old", 1.3e9), ("bob", "Middle", 1.5e9)):
+        for path in rip(tmp_path / name, "Anvils", album, 1):
+            os.utime(path, (time, time))
+    ana, _ = friends()
+    wait_until(lambda: [album["title"] for album in ana.items("/albums")] == ["New", "Middle", "Old"], "they are dated")
 
 
-def test_album_gain_covers_all_songs(node):
-    songs = [node.stored(tagged(900 + track, f"Part {track}", 4 * track, TPE1="Gain", TALB="Gain")) for track in (1, 2)]
-    path = f"/albums/{songs[0]['album_id']}/loudness"
-    album = wait_until(lambda: node.get(path).ok and node.json(path), "the songs are analysed")
-    tracks = [node.json(f"/songs/{song['id']}/waveform")["loudness"] for song in songs]
-    energy = sum(10 ** (track["integrated_lufs"] / 10) * song["duration_ms"] for track, song in zip(tracks, songs))
-    lufs = 10 * math.log10(energy / sum(song["duration_ms"] for song in songs))
-    assert album["album_gain_db"] == pytest.approx(-18 - lufs, abs=0.01)
-    assert album["album_peak"] == max(track["true_peak"] for track in tracks)
+def test_a_composers_album_ranks_above_a_similar_title(new_node, tmp_path):
+    node = new_node(standalone=True)
+    song = node.stored(collection.track(tmp_path / "a.mp3", "Aria", "Pianist", "Variations", composer="J. S. Bach"))
+    node.finds(node.stored(collection.track(tmp_path / "b.mp3", "Rehearsal", "Singer", "Back to Black")), "rehearsal")
+    assert node.search("bach", grouped="true")["albums"][0]["id"] == song["album_id"]
 
 
-@pytest.mark.parametrize("standalone", [True, False])
-def test_songs_of_the_first_release_are_read_again_and_keep_their_ids(new_node, first_released_binary, standalone):
-    node = new_node(start=False, standalone=standalone)
-    node.binary = first_released_binary
+def test_an_upgrade_groups_the_library_and_an_app_keeps_its_songs(new_node, pre_groups_released_binary, tmp_path):
+    node = new_node(start=False)
+    current, node.binary = node.binary, pre_groups_released_binary
     node.start()
-    files = [tagged(1, "Duet", TPE1="Edda\0Finn", TALB="Edda’s", TSST="Side One", replaygain_track_gain="-3.50 dB"),
-             mp3.id3([("TIT2", b"\0" + "Canción".encode()), ("TPE1", b"\0Trio"), ("USLT", b"\3eng\0la la")])
-             + mp3.melody(2),
-             tagged(3, "From the file", TPE1="Zora Birch", TSOP="Birch, Zora", TDRC=1990)]
-    old = [node.stored(files[0]), node.stored(files[1]), node.stored(files[2], title="From the user", year=1991)]
-    assert old[1]["title"] != "Canción"
-    node.stop()
-    node.binary = BINARY
-    node.start()
+    for path in rip(tmp_path, "Björk", "Tides") + rip(tmp_path, "Bjork", "Tides"):
+        node.stored(path)
+    app = new_app(node, "eva")
 
-    def read_again():
-        songs = [node.json(f"/songs/{song['id']}") for song in old]
-        return songs[0]["disc_subtitle"] and songs[1]["lyrics_hash"] and songs[2]["artist_sort"] and songs
+    def synced():
+        return sorted(song["id"] for album in app_albums(app) for song in app.getAlbum(id=album["id"])["album"]["song"])
 
-    duet, decoded, overridden = wait_until(read_again, "the songs are read again")
-    assert ([artist["name"] for artist in duet["artists"]], duet["track_gain_db"]) == (["Edda", "Finn"], -3.5)
-    assert decoded["title"] == "Canción" and decoded["corrected"] == []
-    assert (overridden["title"], overridden["year"], overridden["owner"]) == ("From the user", 1991, "")
-    assert node.json(f"/albums/{old[0]['album_id']}")["id"] == duet["album_id"]
-    assert node.json(f"/artists/{old[0]['artist_id']}")["name"] == "Edda"
-    assert [node.upload(file).json()["song"]["id"] for file in files] == [song["id"] for song in old]
+    before = synced()
+    assert node.stop() == 0
+    node.binary = current
+    eva = User(node.start(), User(node).do("POST", "/session", {"user": "eva", "password": ACCOUNT_PASSWORD})["token"])
+    assert shown(eva) == [[1, 2, 3]] and synced() == before and len(before) == 6
+    assert eva.do("PATCH", "/me/profile", {"grouped": True})["grouped"]
+    assert len(synced()) == 3
+    assert [app.getSong(id=song)["song"]["id"] for song in before] == before

@@ -152,19 +152,18 @@ def test_stars_ratings_and_plays_make_lists(ana, songs):
 
 
 def test_similar_and_top_songs_follow_tags_and_plays(ana, songs):
-    def similar(path):
-        return [song["title"] for song in ana.items(f"{path}/similar")]
+    def similar(path, limit):
+        return sorted(song["title"] for song in ana.items(f"{path}/similar", limit=limit))
 
-    assert sorted(similar(f"/songs/{songs['A']['id']}")) == ["B", "C", "D"]
-    assert sorted(similar(f"/albums/{songs['A']['album_id']}")) == ["C", "D"]
-    assert sorted(similar(f"/artists/{songs['D']['artist_id']}")) == ["A", "B", "C", "D"]
+    assert similar(f"/songs/{songs['A']['id']}", 2) in (["B", "D"], ["C", "D"])
+    assert similar(f"/songs/{songs['A']['id']}", 9) == list("BCDEF")
+    assert similar(f"/albums/{songs['A']['album_id']}", 2) == ["C", "D"]
+    assert "D" in similar(f"/artists/{songs['D']['artist_id']}", 2)
     ana.play(songs["A"], MARCH)
-    ana.play(songs["F"], MARCH + 60_000)
-    ana.play(songs["E"], MARCH + 86_400_000)
+    ana.play(songs["E"], MARCH + 60_000)
     ana.play(songs["C"], JANUARY, JANUARY + 1)
-    assert "F" not in similar(f"/songs/{songs['A']['id']}"), "one play next to it may be chance"
-    ana.play(songs["F"], MARCH + 120_000)
-    assert sorted(similar(f"/songs/{songs['A']['id']}")) == ["B", "C", "D", "F"]
+    ana.play(songs["F"], MARCH - 60_000, MARCH + 120_000, MARCH + 180_000)
+    assert similar(f"/songs/{songs['A']['id']}", 4) == list("BCDF"), "one play next to it may be chance"
     assert [song["title"] for song in ana.items(f"/artists/{songs['A']['artist_id']}/top")] == ["C", "A", "B"]
 
 

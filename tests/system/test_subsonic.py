@@ -183,6 +183,7 @@ def test_extensions_need_no_login(server):
         "indexBasedQueue",
         "playbackReport",
         "songLyrics",
+        "sonicSimilarity",
         "topSongsByArtistId",
         "transcodeOffset",
         "transcoding",
@@ -545,12 +546,13 @@ def access_table(owned):
         "createBookmark": song | {"position": 1},
         "deleteBookmark": song,
         "jukeboxControl": {"action": "get"},
+        "getSonicSimilarTracks": {"id": media["mediaId"]},
+        "findSonicPath": {"startSongId": media["mediaId"], "endSongId": media["mediaId"]},
         "getTranscodeDecision": media | {"body": {}},
         "getTranscodeStream": media | {"transcodeParams": "raw"},
     }
     absent = """getVideoInfo getCaptions hls hls.m3u8 getPodcastEpisode refreshPodcasts createPodcastChannel
-        deletePodcastChannel deletePodcastEpisode downloadPodcastEpisode addChatMessage
-        getSonicSimilarTracks findSonicPath""".split()
+        deletePodcastChannel deletePodcastEpisode downloadPodcastEpisode addChatMessage""".split()
     account = {"username": owned.user, "password": "another password", "adminRole": True}
     return (
         {name: (parameters, None, None) for name, parameters in everyone.items()}

@@ -12,6 +12,7 @@
 #include "services/catalogue/song_codec.hpp"
 
 KADENZA_METHOD(kadenza::v1::AnalysisRequest, kadenza::v1::AnalysisReply, "/kadenza.v1.Analysis/Get");
+KADENZA_METHOD(kadenza::v1::SoundRequest, kadenza::v1::SoundReply, "/kadenza.v1.Analysis/Sound");
 
 namespace kadenza::distributed {
 namespace {
@@ -46,9 +47,25 @@ core::Task<core::Result<v1::AnalysisReply>> serve_analysis(services::library::An
   co_return reply;
 }
 
+core::Task<core::Result<v1::SoundReply>> serve_sound(services::library::Analyser& analyser,
+                                                     v1::SoundRequest request) {
+  v1::SoundReply reply;
+  if (request.version() != core::kSoundVersion) co_return reply;
+  std::optional<core::SongId> compute;
+  if (!request.compute().empty()) {
+    KADENZA_CO_TRY(compute, messages::id_from<core::SongId>(request.compute()));
+  }
+  const auto vector = co_await analyser.serve_sound(request.key(), compute);
+  if (vector) reply.mutable_row()->mutable_vector()->assign(vector->begin(), vector->end());
+  co_return reply;
+}
+
 }  // namespace
 
 void SharedAnalysis::serve(peers::Handlers& handlers) {
+  handlers.add<v1::SoundRequest>([this](const peers::Caller&, v1::SoundRequest wanted) {
+    return serve_sound(parts_.analyser, std::move(wanted));
+  });
   handlers.add<v1::AnalysisRequest>([this](const peers::Caller&, v1::AnalysisRequest wanted) {
     return serve_analysis(parts_.analyser, std::move(wanted));
   });
@@ -100,6 +117,30 @@ core::Task<std::optional<core::DerivedFacts>> SharedAnalysis::delegate(const cor
 core::Task<std::optional<core::DerivedFacts>> SharedAnalysis::find(const core::Song& song,
                                                                    std::optional<core::Digest> recording) {
   return request(song, recording, false);
+}
+
+core::Task<std::optional<core::SoundVector>> SharedAnalysis::sound(const core::Song& song) {
+  v1::SoundRequest wanted;
+  wanted.set_version(core::kSoundVersion);
+  wanted.set_key(core::sound_key(song));
+  const auto nodes = co_await nodes_of(song);
+  for (int pass = 0; pass < 2; ++pass) {
+    const bool compute = pass == 1;
+    if (compute) wanted.set_compute(messages::bytes_of(song.id));
+    for (const auto& node : nodes) {
+      const bool is_self = node.id == parts_.directory.self().id;
+      if (is_self && compute) break;
+      if (is_self) continue;
+      const core::Deadline deadline =
+          parts_.clock.now() + (compute ? kAnalysisComputeTimeout : kAnalysisLookupTimeout);
+      const auto reply = co_await peers::call(parts_.peers, node, wanted, deadline);
+      if (!reply || !reply->has_row()) continue;
+      const auto& bytes = reply->row().vector();
+      if (bytes.empty() || bytes.size() == core::kSoundBytes)
+        co_return core::SoundVector(bytes.begin(), bytes.end());
+    }
+  }
+  co_return std::nullopt;
 }
 
 }  // namespace kadenza::distributed

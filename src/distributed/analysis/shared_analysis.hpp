@@ -36,6 +36,7 @@ class SharedAnalysis final : public services::library::AnalysisPeers {
   core::Task<std::optional<core::DerivedFacts>> delegate(const core::Song& song) override;
   core::Task<std::optional<core::DerivedFacts>> find(const core::Song& song,
                                                      std::optional<core::Digest> recording) override;
+  core::Task<std::optional<core::SoundVector>> sound(const core::Song& song) override;
 
  private:
   /// In the order of their turns; may include this node.

@@ -138,7 +138,7 @@ std::string serialise_accounts(const AccountsData& data) {
                                  {"role", static_cast<int>(user.role)},
                                  {"disabled", user.disabled},
                                  {"account_id", user.account_id},
-                                 {"profile", json::object(user.profile.begin(), user.profile.end())}});
+                                 {"profile", json::value_from(user.profile)}});
   }
   json::array sessions;
   for (const StoredSession& session : data.sessions) {

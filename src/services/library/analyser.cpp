@@ -34,6 +34,7 @@
 #include "services/library/analysis/analysis_cache.hpp"
 #include "services/library/analysis/analysis_peers.hpp"
 #include "services/library/analysis/recording_key.hpp"
+#include "services/library/analysis/sound_store.hpp"
 #include "services/media/media_service.hpp"
 
 namespace kadenza::services::library {
@@ -46,6 +47,7 @@ constexpr auto kPauseAfterFailure = std::chrono::seconds(30);
 /// How long no song must have been arriving before one is analysed, and how long that is waited for.
 constexpr auto kQuiet = std::chrono::milliseconds(500);
 constexpr auto kPatience = std::chrono::seconds(10);
+constexpr core::Duration kTurnTimeout = std::chrono::days(1);
 constexpr std::size_t kBatch = 16;
 constexpr std::size_t kScanBatch = 256;
 /// A file that fails every time must not keep its disk awake.
@@ -54,6 +56,10 @@ constexpr core::Backoff kAnalysisRetry{kPauseAfterFailure, std::chrono::days(1)}
 constexpr auto kCachedDurationMin = std::chrono::seconds(10);
 constexpr std::uint64_t kCachedAnalysesMin = 1000;
 constexpr std::size_t kWaitingAnalysesMax = 64;
+
+bool is_conclusive(const core::Analysis& analysis) {
+  return !analysis.sound.empty() || !analysis.damaged;
+}
 
 std::string name_in_log(const core::Song& song) {
   return fmt::format("{} ({} by {})", song.id.text(), song.tags.title, song.tags.artist);
@@ -69,7 +75,8 @@ struct Analyser::State {
   core::Task<void> run();
   core::Task<void> stop();
   core::Task<bool> analyse(core::SongId id);
-  // These five also run for serve(), on any thread.
+  core::Task<bool> add_sound(const core::Song& song);
+  // These also run for serve(), on any thread.
   struct Stored {
     core::Song song;
     std::optional<core::DerivedFacts> facts;  ///< unless they say that it is damaged
@@ -77,6 +84,9 @@ struct Analyser::State {
   enum class Outcome : std::uint8_t { kDone, kFileUnavailable, kFailed };
   core::Task<core::Result<Stored>> load(core::SongId id);
   core::Task<Outcome> compute(core::SongId id);
+  core::Task<std::optional<core::SoundVector>> stored_sound(core::SoundKey key);
+  core::Task<Outcome> store_sound(const core::Song& song, core::SoundVector vector);
+  core::Task<Outcome> compute_sound(const core::Song& song);
   core::Task<core::Result<core::DerivedFacts>> find_or_decode(const core::Song& song,
                                                               const blobs::DiskFile& file);
   core::Task<std::optional<core::DerivedFacts>> cached(std::optional<core::Digest> recording);
@@ -84,10 +94,11 @@ struct Analyser::State {
   core::Task<void> wait_until(SteadyClock::time_point when);
   core::Task<void> step_aside();
   core::Result<std::vector<core::SongId>> next_batch();
-  core::Result<std::vector<core::SongId>> scan_for_damaged();
+  core::Result<void> scan_for_backlog();
 
   Parts parts;
   AnalysisCache cache{parts.cache};
+  SoundStore sounds{parts.cache.parent_path()};
   std::atomic<AnalysisPeers*> peers = nullptr;
   core::Semaphore computing{1, kWaitingAnalysesMax};
   std::atomic<bool> stopping = false;
@@ -96,10 +107,13 @@ struct Analyser::State {
   // Used by run() only, directly or through next_batch().
   std::set<core::SongId>
       postponed;  // failed; retried after all others, so that one song cannot block the queue
+  std::vector<core::SongId> backlog;  // marked damaged, or without a sound vector
+  std::vector<core::SongId> postponed_sounds;
   std::optional<core::SongId> scanned_to;
   bool scanning = true;
-  bool skipped = false;  // the last file was unavailable, which says nothing about the next one
-  bool failed = false;   // a postponed file was read in vain
+  bool from_backlog = false;  // the current batch
+  bool skipped = false;       // the last file was unavailable, which says nothing about the next one
+  bool failed = false;        // a postponed file was read in vain
   core::Duration retry{};
   // All below belongs to the strand.
   asio::steady_timer wakeup;
@@ -126,6 +140,7 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
   const auto stored = co_await load(id);
   skipped = !stored;
   if (skipped) co_return false;
+  if (stored->facts && from_backlog) co_return co_await add_sound(stored->song);
   auto facts = stored->facts;
   // Outside `computing`, because the other node may be waiting for this one too.
   if (auto* others = peers.load(); others != nullptr && !facts && !stopping) {
@@ -137,7 +152,53 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
   const auto outcome = co_await std::move(finishing);
   skipped = outcome == Outcome::kFileUnavailable;
   failed = failed || outcome == Outcome::kFailed;
-  co_return outcome == Outcome::kDone;
+  if (outcome != Outcome::kDone) co_return false;
+  co_return co_await add_sound(stored->song);
+}
+
+core::Task<bool> Analyser::State::add_sound(const core::Song& song) {
+  auto vector = co_await stored_sound(core::sound_key(song));
+  if (vector) co_return true;
+  if (auto* others = peers.load(); others != nullptr && !stopping) {
+    auto ask = [&] { return others->sound(song); };
+    vector = co_await core::await_on(strand, std::move(ask));
+  }
+  auto finishing = vector ? store_sound(song, *vector) : compute_sound(song);
+  const auto outcome = co_await std::move(finishing);
+  if (outcome == Outcome::kDone) co_return true;
+  skipped = outcome == Outcome::kFileUnavailable;
+  failed = true;
+  postponed_sounds.push_back(song.id);
+  co_return false;
+}
+
+core::Task<std::optional<core::SoundVector>> Analyser::State::stored_sound(core::SoundKey key) {
+  auto work = [&] { return sounds.find(key); };
+  co_return co_await core::run_on(parts.blocking, std::move(work));
+}
+
+core::Task<Analyser::State::Outcome> Analyser::State::store_sound(const core::Song& song,
+                                                                  core::SoundVector vector) {
+  auto work = [&] { return sounds.put({core::sound_key(song), vector}) ? Outcome::kDone : Outcome::kFailed; };
+  co_return co_await core::run_on(parts.blocking, std::move(work));
+}
+
+core::Task<Analyser::State::Outcome> Analyser::State::compute_sound(const core::Song& song) {
+  if (stopping) co_return Outcome::kFailed;
+  const auto turn = co_await computing.acquire(kTurnTimeout);
+  if (!turn) co_return Outcome::kFailed;
+  const auto known = co_await stored_sound(core::sound_key(song));
+  if (known) co_return Outcome::kDone;
+  auto open = [&] { return parts.open_audio(song.audio); };
+  const auto file = co_await core::run_on(parts.blocking, std::move(open));
+  if (stopping || !file) co_return Outcome::kFileUnavailable;
+  core::log::debug("decoding song {} for its sound", name_in_log(song));
+  const auto analysis = co_await parts.media.analyse(file->get(), core::Deadline::max());
+  if (analysis && is_conclusive(*analysis)) co_return co_await store_sound(song, analysis->sound);
+  // Another node's copy may be whole, so nothing is stored. The next start tries again.
+  const auto code = analysis ? Errc::kDamagedMedia : analysis.error().code;
+  co_return code == Errc::kDamagedMedia || code == Errc::kUnsupportedMedia ? Outcome::kDone
+                                                                           : Outcome::kFailed;
 }
 
 core::Task<std::optional<core::DerivedFacts>> Analyser::State::cached(std::optional<core::Digest> recording) {
@@ -167,7 +228,9 @@ core::Task<core::Result<core::DerivedFacts>> Analyser::State::find_or_decode(con
   if (stopping) co_return core::fail(Errc::kCancelled);
   if (!facts) {
     core::log::debug("decoding song {}", name_in_log(song));
-    KADENZA_CO_TRY(facts, co_await parts.media.analyse(file.get(), core::Deadline::max()));
+    KADENZA_CO_TRY(const auto analysis, co_await parts.media.analyse(file.get(), core::Deadline::max()));
+    if (is_conclusive(analysis)) co_await store_sound(song, analysis.sound);
+    facts = analysis;
   }
   auto remember = [&] {
     // A file in a library folder may have been rewritten since its packets were hashed.
@@ -181,7 +244,6 @@ core::Task<core::Result<core::DerivedFacts>> Analyser::State::find_or_decode(con
 }
 
 core::Task<Analyser::State::Outcome> Analyser::State::compute(core::SongId id) {
-  constexpr core::Duration kTurnTimeout = std::chrono::days(1);
   if (stopping) co_return Outcome::kFailed;
   const auto turn = co_await computing.acquire(kTurnTimeout);
   if (!turn) co_return Outcome::kFailed;
@@ -252,26 +314,33 @@ core::Task<void> Analyser::State::step_aside() {
   }
 }
 
-/// The songs marked damaged among the next records. Blocking.
-core::Result<std::vector<core::SongId>> Analyser::State::scan_for_damaged() {
-  KADENZA_TRY(auto ids, parts.records.list(core::SongId{}, 0, scanned_to, kScanBatch));
-  scanning = ids.size() == kScanBatch;
-  if (scanning) scanned_to = ids.back();
-  std::erase_if(ids, [this](core::SongId id) {
-    const auto facts = parts.records.facts(id);
-    if (!facts) return facts.error().code != Errc::kCorrupted;
-    return !*facts || !(*facts)->damaged;
-  });
-  return ids;
+/// Looks at the next records. Blocking.
+core::Result<void> Analyser::State::scan_for_backlog() {
+  KADENZA_TRY(const auto songs, parts.records.songs(scanned_to, kScanBatch, [](const core::SongId&) {}));
+  scanning = !songs.empty();
+  for (const auto& song : songs) {
+    scanned_to = song.id;
+    if (song.attachment) continue;
+    const auto facts = parts.records.facts(song.id);
+    if (facts ? *facts && ((*facts)->damaged || !sounds.find(core::sound_key(song)))
+              : facts.error().code == Errc::kCorrupted)
+      backlog.push_back(song.id);
+  }
+  return {};
 }
 
-/// New songs first, then those marked damaged, then those that failed. Blocking.
+/// New songs first, then one of the backlog, then those that failed. Blocking.
 core::Result<std::vector<core::SongId>> Analyser::State::next_batch() {
   // Batches grow with the songs to pass over, as when a large folder is offline.
   KADENZA_TRY(auto ids, parts.records.unanalysed(kBatch + 2 * postponed.size()));
   std::erase_if(ids, [this](core::SongId id) { return postponed.contains(id); });
-  if (!ids.empty()) return ids;
-  if (scanning) return scan_for_damaged();
+  from_backlog = ids.empty();
+  if (!from_backlog) return ids;
+  if (backlog.empty() && scanning) KADENZA_TRY_VOID(scan_for_backlog());
+  if (!backlog.empty()) {
+    ids.push_back(backlog.back());
+    backlog.pop_back();
+  }
   return ids;
 }
 
@@ -308,6 +377,7 @@ core::Task<void> Analyser::State::run() {
       retry = notified ? core::Duration() : pause;
       if (notified) continue;
       postponed.clear();
+      backlog = std::exchange(postponed_sounds, {});
       failed = false;
       continue;
     }
@@ -348,6 +418,21 @@ core::Task<std::optional<core::DerivedFacts>> Analyser::serve(Request request) {
   }
   if (has_file() && stored->facts) co_return stored->facts;
   co_return co_await state_->cached(request.recording);
+}
+
+core::Task<std::optional<core::SoundVector>> Analyser::serve_sound(core::SoundKey key,
+                                                                   std::optional<core::SongId> compute) {
+  auto known = co_await state_->stored_sound(key);
+  if (known || !compute) co_return known;
+  const auto stored = co_await state_->load(*compute);
+  if (!stored || core::sound_key(stored->song) != key) co_return std::nullopt;
+  if (!stored->facts) co_await state_->compute(*compute);
+  co_await state_->compute_sound(stored->song);
+  co_return co_await state_->stored_sound(key);
+}
+
+SoundStore& Analyser::sounds() {
+  return state_->sounds;
 }
 
 void Analyser::notify() {

@@ -11,6 +11,7 @@
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/song.hpp"
+#include "core/sound.hpp"
 #include "core/task.hpp"
 #include "services/blobs/disk_file.hpp"
 
@@ -25,6 +26,7 @@ class MediaService;
 namespace kadenza::services::library {
 
 class AnalysisPeers;
+class SoundStore;
 
 /// Works through the songs without derived facts (loudness, waveform, damage), one after the other and
 /// oldest first, for as long as the node runs. The queue is in the database, so a restart goes on with it.
@@ -32,8 +34,9 @@ class AnalysisPeers;
 /// nothing has arrived for half a second, or after ten seconds when they never cease.
 /// It decodes only a recording that neither its cache nor another node has a result for.
 /// At start it self-tests the media sandbox. Once per run, with the queue empty, it analyses the songs marked
-/// damaged again: the file may have been repaired, and older versions stored host failures as damage. All
-/// members are thread-safe; the work runs on a strand of `io`, its disk access on `blocking`.
+/// damaged again: the file may have been repaired, and older versions stored host failures as damage. The
+/// same pass adds the sound vectors that are missing, which never marks a song as damaged. All members are
+/// thread-safe; the work runs on a strand of `io`, its disk access on `blocking`.
 class Analyser {
  public:
   struct Parts {
@@ -60,6 +63,10 @@ class Analyser {
   void share_with(AnalysisPeers& peers) noexcept;
   /// The result for another node. None for a damaged file, since the damage may be this copy's alone.
   core::Task<std::optional<core::DerivedFacts>> serve(Request request);
+  /// Likewise for the sound vector. With `compute`, it decodes that song if it has to.
+  core::Task<std::optional<core::SoundVector>> serve_sound(core::SoundKey key,
+                                                           std::optional<core::SongId> compute);
+  SoundStore& sounds();
   /// New songs are waiting.
   void notify();
   /// A part of a song came in. Costs next to nothing.

@@ -122,15 +122,10 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
   Async<LeaseAttempt> try_lease(Principal who, Key holder, Deadline deadline) override;
   Async<> release_lease(Principal who, Key holder, Deadline deadline) override;
 
-  // recommendations.cpp
-  Async<std::vector<core::Song>> similar_songs(Principal who, core::ItemRef seed, std::size_t limit,
-                                               Deadline deadline) override;
-  Async<std::vector<core::Artist>> similar_artists(Principal who, core::ArtistId artist, std::size_t limit,
-                                                   Deadline deadline) override;
-  Async<std::vector<core::Album>> unplayed_albums(Principal who, std::size_t limit,
-                                                  Deadline deadline) override;
-  Async<std::vector<core::Song>> top_songs(Principal who, core::ArtistId artist, std::size_t limit,
-                                           Deadline deadline) override;
+  // playlist_sample.cpp
+  /// The songs of some playlists that `who` may read. Skips those that cannot be read quickly.
+  core::Task<std::vector<std::vector<core::SongId>>> sample_playlists(Principal who, core::Random& random,
+                                                                      Deadline deadline);
 
  private:
   struct CachedShare {
@@ -153,10 +148,6 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
   Async<LastKnownStore::Known> readable_playlist(Principal who, core::PlaylistId id, Deadline deadline);
 
   Async<core::PlaylistInfo> recount(Principal who, core::PlaylistInfo listed, Deadline deadline);
-  /// The songs of some playlists that `who` may read. Skips those that cannot be read quickly.
-  core::Task<std::vector<std::vector<core::SongId>>> sample_playlists(Principal who, core::Random& random,
-                                                                      Deadline deadline);
-
   core::FeatureLevel feature_level() const;
   core::Digest random_id() {
     const std::lock_guard lock(random_mutex_);

@@ -240,7 +240,7 @@ core::Result<core::UniqueFd> MediaService::start_transcode(const TranscodeJob& j
   return impl_->start_transcode(job, file_bytes);
 }
 
-core::Task<core::Result<core::DerivedFacts>> MediaService::analyse(int file, core::Deadline deadline) {
+core::Task<core::Result<core::Analysis>> MediaService::analyse(int file, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kAnalyse, file, {}, 0, deadline));
   auto facts = decode_facts(body);
   co_return co_await impl_->judged(std::move(facts), JobKind::kAnalyse, deadline);

@@ -16,6 +16,7 @@
 #include "core/error.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
+#include "core/sound.hpp"
 #include "core/task.hpp"
 #include "core/unique_fd.hpp"
 #include "rules/ingest/media_reader.hpp"
@@ -89,7 +90,7 @@ class MediaService {
 
   /// Decodes a stored file whole, at low priority: loudness, waveform, and whether it is damaged
   /// (which is a fact, not an error).
-  core::Task<core::Result<core::DerivedFacts>> analyse(int file, core::Deadline deadline);
+  core::Task<core::Result<core::Analysis>> analyse(int file, core::Deadline deadline);
 
   /// Decodes a file whole, and a FLAC against the MD5 in its header. Shares the slots of cut().
   core::Task<core::Result<void>> verify(int file, core::Deadline deadline);

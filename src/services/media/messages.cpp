@@ -315,7 +315,7 @@ rules::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes) {
   return excerpts;
 }
 
-std::vector<std::uint8_t> encode_reply(const core::DerivedFacts& facts) {
+std::vector<std::uint8_t> encode_reply(const core::Analysis& facts) {
   Writer out;
   out.number(kSuccess);
   out.flag(facts.loudness.has_value());
@@ -327,6 +327,7 @@ std::vector<std::uint8_t> encode_reply(const core::DerivedFacts& facts) {
   out.blob(facts.waveform);
   out.flag(facts.damaged.has_value());
   if (facts.damaged) out.text(*facts.damaged);
+  out.blob(facts.sound);
   return out.take();
 }
 
@@ -381,9 +382,9 @@ core::Result<CutPiece> decode_cut_piece(std::span<const std::uint8_t> body) {
   });
 }
 
-core::Result<core::DerivedFacts> decode_facts(std::span<const std::uint8_t> body) {
-  return decode<core::DerivedFacts>(body, [](Reader& in) {
-    core::DerivedFacts facts;
+core::Result<core::Analysis> decode_facts(std::span<const std::uint8_t> body) {
+  return decode<core::Analysis>(body, [](Reader& in) {
+    core::Analysis facts;
     if (in.flag()) {
       core::Loudness loudness;
       loudness.integrated_lufs = in.real();
@@ -395,6 +396,9 @@ core::Result<core::DerivedFacts> decode_facts(std::span<const std::uint8_t> body
     if (!waveform.empty() && waveform.size() != core::kWaveformPoints) in.refuse();
     facts.waveform.assign(waveform.begin(), waveform.end());
     if (in.flag()) facts.damaged = in.text();
+    const auto sound = in.blob(core::kSoundBytes);
+    if (!sound.empty() && sound.size() != core::kSoundBytes) in.refuse();
+    facts.sound.assign(sound.begin(), sound.end());
     return facts;
   });
 }

@@ -10,6 +10,7 @@
 #include "core/error.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
+#include "core/sound.hpp"
 #include "services/media/media_service.hpp"
 
 /// What the node and its media process say to each other. Both are of the same build on the same machine.
@@ -71,7 +72,7 @@ core::Result<std::size_t> decode_header(std::span<const std::uint8_t, kReplyHead
 /// Texts and lists over the limits are cut by the encoder and refused by the decoder.
 std::vector<std::uint8_t> encode_failure(const core::Error& error);
 std::vector<std::uint8_t> encode_reply(const Probe& probe);
-std::vector<std::uint8_t> encode_reply(const core::DerivedFacts& facts);
+std::vector<std::uint8_t> encode_reply(const core::Analysis& facts);
 std::vector<std::uint8_t> encode_reply(const core::Image& image);
 std::vector<std::uint8_t> encode_reply(const rules::ingest::Inspection& inspection);
 std::vector<std::uint8_t> encode_reply(const CutPiece& piece);
@@ -83,7 +84,7 @@ rules::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes);
 /// The result that a body tells, or kDamagedMedia when it is malformed: a worker that writes nonsense has
 /// been led astray by its file.
 core::Result<Probe> decode_probe(std::span<const std::uint8_t> body);
-core::Result<core::DerivedFacts> decode_facts(std::span<const std::uint8_t> body);
+core::Result<core::Analysis> decode_facts(std::span<const std::uint8_t> body);
 core::Result<core::Image> decode_image(std::span<const std::uint8_t> body);
 core::Result<rules::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body);
 core::Result<CutPiece> decode_cut_piece(std::span<const std::uint8_t> body);

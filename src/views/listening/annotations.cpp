@@ -25,19 +25,6 @@ using core::Result;
 
 constexpr std::uint64_t kDefaultLimit = 50;
 
-/// From a path such as /api/v1/albums/ID/star or /api/v1/me/albums.
-ItemKind kind_named(std::string_view segment) {
-  if (segment == "songs") return ItemKind::kSong;
-  if (segment == "playlists") return ItemKind::kPlaylist;
-  return segment == "albums" ? ItemKind::kAlbum : ItemKind::kArtist;
-}
-
-Result<ItemRef> item_argument(const Request& request) {
-  const auto kind = kind_named(request.target.segments[2]);
-  KADENZA_TRY(const auto id, id_argument<core::Digest>(request, to_string(kind)));
-  return ItemRef{kind, id};
-}
-
 void write_annotation(JsonWriter& json, const core::Annotation& annotation) {
   json.begin_object();
   write_time(json, "starred", annotation.starred);
@@ -53,13 +40,6 @@ void write_annotated(JsonWriter& json, const std::vector<T>& items, const core::
     write_annotation(json.key("annotation"), annotations.of(ItemRef::of(item.id)));
     json.end_object();
   }
-}
-
-template <class T>
-Response item_list(const std::vector<T>& items) {
-  JsonWriter json;
-  write_all(json.begin_object(), "items", items);
-  return json_response(json.end_object().take());
 }
 
 Reply apply_mark(Environment& environment, Request& request, std::optional<bool> starred,
@@ -205,41 +185,6 @@ Reply get_plays(Environment& environment, Request& request) {
   co_return json_response(json.end_object().take());
 }
 
-Reply get_similar(Environment& environment, Request& request) {
-  KADENZA_CO_TRY(const auto seed, item_argument(request));
-  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
-  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
-  KADENZA_CO_TRY(const auto songs, co_await environment.listeners->similar_songs(caller(request), seed, limit,
-                                                                                 request.deadline));
-  co_return item_list(songs);
-}
-
-Reply get_similar_artists(Environment& environment, Request& request) {
-  KADENZA_CO_TRY(const auto artist, id_argument<core::ArtistId>(request, "artist"));
-  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
-  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
-  KADENZA_CO_TRY(const auto artists, co_await environment.listeners->similar_artists(
-                                         caller(request), artist, limit, request.deadline));
-  co_return item_list(artists);
-}
-
-Reply get_unplayed(Environment& environment, Request& request) {
-  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
-  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
-  KADENZA_CO_TRY(const auto albums,
-                 co_await environment.listeners->unplayed_albums(caller(request), limit, request.deadline));
-  co_return item_list(albums);
-}
-
-Reply get_top(Environment& environment, Request& request) {
-  KADENZA_CO_TRY(const auto artist, id_argument<core::ArtistId>(request, "artist"));
-  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
-  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
-  KADENZA_CO_TRY(const auto songs,
-                 co_await environment.listeners->top_songs(caller(request), artist, limit, request.deadline));
-  co_return item_list(songs);
-}
-
 }  // namespace
 
 std::vector<Route> annotation_routes() {
@@ -262,13 +207,6 @@ std::vector<Route> annotation_routes() {
       {verb::get, "/api/v1/me/artists", kLogIn, handle<get_selection>, paged},
       {verb::get, "/api/v1/me/plays", kLogIn, handle<get_plays>, {"offset", "limit"}},
       {verb::post, "/api/v1/me/plays", kLogIn, handle<post_plays>, {}},
-      {verb::get, "/api/v1/songs/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
-      {verb::get, "/api/v1/albums/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
-      {verb::get, "/api/v1/artists/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
-      {verb::get, "/api/v1/playlists/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
-      {verb::get, "/api/v1/artists/{id}/similar-artists", kLogIn, handle<get_similar_artists>, {"limit"}},
-      {verb::get, "/api/v1/me/unplayed-albums", kLogIn, handle<get_unplayed>, {"limit"}},
-      {verb::get, "/api/v1/artists/{id}/top", kLogIn, handle<get_top>, {"limit"}},
   };
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "views/attachment.hpp"
+#include "views/handlers.hpp"
 #include "views/http_date.hpp"
 #include "views/problem.hpp"
 
@@ -140,6 +141,18 @@ Response download(std::string_view name, std::string_view content_type, std::str
   auto response = text_response(http::status::ok, content_type, std::move(body));
   response.add("Content-Disposition", attachment(name));
   return response;
+}
+
+core::ItemKind kind_named(std::string_view segment) {
+  if (segment == "songs") return core::ItemKind::kSong;
+  if (segment == "playlists") return core::ItemKind::kPlaylist;
+  return segment == "albums" ? core::ItemKind::kAlbum : core::ItemKind::kArtist;
+}
+
+core::Result<core::ItemRef> item_argument(const Request& request) {
+  const auto kind = kind_named(request.target.segments[2]);
+  KADENZA_TRY(const auto id, id_argument<core::Digest>(request, to_string(kind)));
+  return core::ItemRef{kind, id};
 }
 
 }  // namespace kadenza::views::listening

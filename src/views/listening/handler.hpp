@@ -62,6 +62,9 @@ void write_time(JsonWriter& json, std::string_view name, const std::optional<cor
 std::string_view to_string(core::Visibility visibility);
 core::Result<core::Visibility> parse_visibility(std::string_view name);
 std::string_view to_string(core::ItemKind kind);
+/// From a path such as /api/v1/albums/ID/star or /api/v1/me/albums.
+core::ItemKind kind_named(std::string_view segment);
+core::Result<core::ItemRef> item_argument(const Request& request);
 
 /// kUnavailable if a read of this request has returned a last known state.
 core::Result<void> require_complete(const core::Principal& who);

@@ -13,9 +13,11 @@ std::vector<Route> annotation_routes();
 std::vector<Route> backup_routes();
 std::vector<Route> import_routes();
 std::vector<Route> listening_session_routes();
+std::vector<Route> people_routes();
 std::vector<Route> playback_routes();
 std::vector<Route> playlist_routes();
 std::vector<Route> radio_routes();
+std::vector<Route> recommendation_routes();
 std::vector<Route> scrobbling_routes();
 std::vector<Route> share_routes();
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "views/grouping.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
@@ -179,8 +180,9 @@ Outcome get_artist_info(Call& call) {
   KADENZA_CO_TRY(const auto item, required_item(call));
   KADENZA_CO_TRY(const auto count, call.count("count", 20));
   KADENZA_CO_TRY(const auto id, co_await artist_of(call, item));
+  const auto audience = audience_of(call.environment, call.who());
   KADENZA_CO_TRY(const auto similar,
-                 co_await call.listeners().similar_artists(call.who(), id, count, call.deadline()));
+                 co_await call.recommendations().similar_artists(audience, id, count, call.deadline()));
   co_await load_covers(call, similar);
   call.out.object(view == View::kTags ? "artistInfo2" : "artistInfo");
   write_artists(call, "similarArtist", similar, view);

@@ -51,6 +51,7 @@ struct Call : Parameters {
 
   core::MusicLibrary& library() const { return environment.library; }
   core::Listeners& listeners() const { return *environment.listeners; }
+  core::Recommendations& recommendations() const { return *environment.recommendations; }
   const core::Principal& who() const { return *request.principal; }
   core::Deadline deadline() const { return request.deadline; }
   std::string client() const { return std::string(text("c").value_or("")); }

@@ -2,6 +2,7 @@
 #include "views/subsonic/entities.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string>
 
 #include <fmt/format.h>
@@ -203,6 +204,10 @@ void write_album(Call& call, const core::Album& album, View view) {
       .set("musicBrainzId", album.musicbrainz_release)
       .set("displayArtist", album.artist);
   if (view == View::kTags) write_original_date(out.set("version", album.version), album.original_date);
+  static constexpr std::array<std::string_view, core::kReleaseTypeNames.size()> kTypes{
+      "Album", "Single", "EP", "Compilation", "Live"};
+  if (view == View::kTags)
+    out.list("releaseTypes").value(kTypes.at(static_cast<std::size_t>(album.release_type))).end();
   write_genres(out, album.genres);
   out.list("artists");
   if (album.artists.empty()) out.item().set("id", artist_id).set("name", album.artist).end();

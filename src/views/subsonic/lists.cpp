@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/identity.hpp"
+#include "views/grouping.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
@@ -183,10 +184,39 @@ template <View view>
 Outcome get_similar_songs(Call& call) {
   KADENZA_CO_TRY(const auto seed, required_item(call));
   KADENZA_CO_TRY(const auto count, call.count("count", 50));
-  KADENZA_CO_TRY(const auto songs,
-                 co_await call.listeners().similar_songs(call.who(), seed, count, call.deadline()));
+  const auto audience = audience_of(call.environment, call.who());
+  const core::RadioRequest radio{seed, count};
+  KADENZA_CO_TRY(const auto songs, co_await call.recommendations().radio(audience, radio, call.deadline()));
   call.out.object(view == View::kTags ? "similarSongs2" : "similarSongs");
   write_songs(call, "song", songs);
+  co_return core::Result<void>();
+}
+
+void write_matches(Call& call, const std::vector<core::SonicMatch>& matches) {
+  call.out.list("sonicMatch");
+  for (const auto& match : matches) {
+    call.out.item().set("similarity", match.similarity).object("entry");
+    write_song(call, match.song);
+    call.out.end().end();
+  }
+}
+
+Outcome get_sonic_similar_tracks(Call& call) {
+  KADENZA_CO_TRY(const auto song, required_id<core::SongId>(call));
+  KADENZA_CO_TRY(const auto count, call.count("count", 10));
+  KADENZA_CO_TRY(const auto matches,
+                 co_await call.recommendations().sonic_neighbours(song, count, call.deadline()));
+  write_matches(call, matches);
+  co_return core::Result<void>();
+}
+
+Outcome find_sonic_path(Call& call) {
+  KADENZA_CO_TRY(const auto from, required_id<core::SongId>(call, "startSongId"));
+  KADENZA_CO_TRY(const auto to, required_id<core::SongId>(call, "endSongId"));
+  KADENZA_CO_TRY(const auto count, call.count("count", 25));
+  KADENZA_CO_TRY(const auto matches,
+                 co_await call.recommendations().sonic_path(from, to, count, call.deadline()));
+  write_matches(call, matches);
   co_return core::Result<void>();
 }
 
@@ -199,7 +229,8 @@ Outcome get_top_songs(Call& call) {
     artist = core::artist_id(name);
   }
   KADENZA_CO_TRY(const auto count, call.count("count", 50));
-  const auto songs = co_await call.listeners().top_songs(call.who(), artist, count, call.deadline());
+  const auto songs =
+      co_await call.recommendations().top_songs(call.who(), artist, count, false, call.deadline());
   if (!songs && (songs.error().code != core::Errc::kNotFound || call.text("id")))
     co_return std::unexpected(songs.error());
   call.out.object("topSongs");
@@ -220,6 +251,8 @@ std::vector<Endpoint> list_endpoints() {
           {"/rest/getStarred2", kList, get_starred<kTags>},
           {"/rest/getSimilarSongs", kList, get_similar_songs<kFolders>},
           {"/rest/getSimilarSongs2", kList, get_similar_songs<kTags>},
+          {"/rest/getSonicSimilarTracks", kList, get_sonic_similar_tracks},
+          {"/rest/findSonicPath", kList, find_sonic_path},
           {"/rest/getTopSongs", kList, get_top_songs}};
 }
 

@@ -34,7 +34,7 @@ Outcome get_extensions(Call& call) {
   };
   call.out.list("openSubsonicExtensions");
   for (const auto* name : {"apiKeyAuthentication", "formPost", "indexBasedQueue", "playbackReport",
-                           "songLyrics", "topSongsByArtistId"})
+                           "songLyrics", "sonicSimilarity", "topSongsByArtistId"})
     add(name);
   if (call.environment.transcoder != nullptr) {
     add("transcodeOffset");

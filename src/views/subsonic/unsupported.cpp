@@ -58,8 +58,7 @@ std::vector<Endpoint> unsupported_endpoints() {
           {"/rest/downloadPodcastEpisode", kWrite, not_supported},
           {"/rest/getChatMessages", kRead, get_chat_messages},
           {"/rest/addChatMessage", kWrite, not_supported},
-          {"/rest/getSonicSimilarTracks", kRead, not_supported},
-          {"/rest/findSonicPath", kRead, not_supported},
+
           {"/rest/getUsers", kRead, no_administration},
           {"/rest/createUser", kWrite, no_administration},
           {"/rest/updateUser", kWrite, no_administration},

@@ -11,7 +11,7 @@ kadenza_test(library_test SANITIZED
   SOURCES
     catalogue/amendment_test.cpp catalogue/catalogue_test.cpp catalogue/credits_test.cpp catalogue/date_added_test.cpp
     catalogue/merge_test.cpp catalogue/paging_test.cpp catalogue/record_store_test.cpp catalogue/integrity_test.cpp
-    catalogue/song_format_test.cpp
+    catalogue/grouping_test.cpp catalogue/song_format_test.cpp radio/radio_test.cpp
     blobs/blob_store_test.cpp blobs/crash_test.cpp blobs/disk_test.cpp blobs/reference_store_test.cpp blobs/space_test.cpp
   THREADED
     library/burst_reads_test.cpp library/commit_gate_test.cpp library/early_probe_test.cpp library/referenced_songs_test.cpp
@@ -19,7 +19,8 @@ kadenza_test(library_test SANITIZED
     library/verified_chunks_test.cpp
     catalogue/database_test.cpp
   LINK
-    kadenza_contract kadenza_distributed_messages kadenza_services_blobs kadenza_services_catalogue kadenza_services_library)
+    kadenza_contract kadenza_distributed_messages kadenza_services_blobs kadenza_services_catalogue kadenza_services_library
+    kadenza_services_sound_index)
 kadenza_test_uses_media(library_test)
 
 kadenza_test(listeners_test

@@ -3,17 +3,11 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <functional>
-#include <memory>
-#include <mutex>
 #include <optional>
 
 #include "core/ids.hpp"
 #include "core/song.hpp"
-
-namespace kadenza::services::catalogue {
-class Connection;
-}
+#include "services/library/analysis/derived_database.hpp"
 
 namespace kadenza::services::library {
 
@@ -22,18 +16,13 @@ namespace kadenza::services::library {
 class AnalysisCache {
  public:
   explicit AnalysisCache(std::filesystem::path file);
-  ~AnalysisCache();
 
   std::optional<core::DerivedFacts> find(const core::Digest& recording);
   /// Drops the oldest entries beyond `entries_max`.
   void put(const core::Digest& recording, const core::DerivedFacts& facts, std::uint64_t entries_max);
 
  private:
-  void with_connection(const std::function<void(catalogue::Connection&)>& work);
-
-  const std::filesystem::path file_;
-  std::mutex mutex_;  // guards the one below
-  std::unique_ptr<catalogue::Connection> connection_;
+  DerivedDatabase database_;
 };
 
 }  // namespace kadenza::services::library

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "core/song.hpp"
+#include "core/sound.hpp"
 #include "core/task.hpp"
 
 namespace kadenza::services::library {
@@ -19,6 +20,8 @@ class AnalysisPeers {
   /// A result that another node already has, for the song's file or for this recording_key().
   virtual core::Task<std::optional<core::DerivedFacts>> find(const core::Song& song,
                                                              std::optional<core::Digest> recording) = 0;
+  /// The song's sound vector, from a node that has it or whose turn comes before this node's.
+  virtual core::Task<std::optional<core::SoundVector>> sound(const core::Song& song) = 0;
 };
 
 }  // namespace kadenza::services::library

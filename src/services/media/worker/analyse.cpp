@@ -12,6 +12,7 @@
 #include "services/media/worker/flac_checksum.hpp"
 #include "services/media/worker/jobs.hpp"
 #include "services/media/worker/peak.hpp"
+#include "services/media/worker/sound.hpp"
 #include "services/media/worker/waveform.hpp"
 
 namespace kadenza::services::media {
@@ -22,8 +23,9 @@ struct FreeMeter {
 };
 using Meter = std::unique_ptr<ebur128_state, FreeMeter>;
 
-/// Measures decoded audio: EBU R128 loudness and the waveform. Whatever the frames' sample format, and should
-/// they change in the middle, they are converted to float in the layout of the first one. One owner.
+/// Measures decoded audio: EBU R128 loudness, the waveform and the sound vector. Whatever the frames' sample
+/// format, and should they change in the middle, they are converted to float in the layout of the first one.
+/// One owner.
 class Measurement {
  public:
   void add(const AVFrame& frame) {
@@ -42,8 +44,9 @@ class Measurement {
     if (got > 0) measure(static_cast<std::size_t>(got));
   }
 
-  core::DerivedFacts facts() const {
-    core::DerivedFacts facts;
+  core::Analysis facts() {
+    core::Analysis facts;
+    if (sound_) facts.sound = sound_->finish();
     facts.waveform = waveform_.points();
     core::Loudness loudness;
     if (!meter_ || ebur128_loudness_global(meter_.get(), &loudness.integrated_lufs) != EBUR128_SUCCESS ||
@@ -64,6 +67,7 @@ class Measurement {
         ebur128_init(channels_, static_cast<unsigned long>(rate_), EBUR128_MODE_I | EBUR128_MODE_LRA));
     if (!meter_) throw std::bad_alloc();
     true_peak_.emplace(rate_, channels_);
+    sound_.emplace(rate_, channels_);
   }
 
   void connect(const AVFrame& frame) {
@@ -89,11 +93,13 @@ class Measurement {
     }
     waveform_.add(samples, channels_);
     true_peak_->add(samples);
+    sound_->add(samples);
     ebur128_add_frames_float(meter_.get(), samples_.data(), frames);
   }
 
   Meter meter_;
   std::optional<TruePeak> true_peak_;
+  std::optional<SoundMeter> sound_;
   Resampler resampler_;
   std::vector<float> samples_;
   Waveform waveform_;
@@ -125,7 +131,7 @@ core::Result<void> decode_all(AudioFile& file, Decoder& decoder, const Decoder::
 
 }  // namespace
 
-core::Result<core::DerivedFacts> analyse(FileSource& source) {
+core::Result<core::Analysis> analyse(FileSource& source) {
   KADENZA_TRY(const auto container, recognise(source));
   KADENZA_TRY(const auto file, AudioFile::open(source, container));
   KADENZA_TRY(auto decoder, Decoder::open(*file, true));
@@ -136,7 +142,7 @@ core::Result<core::DerivedFacts> analyse(FileSource& source) {
   return facts;
 }
 
-core::Result<core::DerivedFacts> verify(FileSource& source) {
+core::Result<core::Analysis> verify(FileSource& source) {
   KADENZA_TRY(const auto container, recognise(source));
   KADENZA_TRY(const auto file, AudioFile::open(source, container));
   KADENZA_TRY(auto decoder, Decoder::open(*file, true));
@@ -148,7 +154,7 @@ core::Result<core::DerivedFacts> verify(FileSource& source) {
         core::Errc::kDamagedMedia,
         core::message("audio_checksum_mismatch", "its audio does not match the MD5 in its header"));
   }
-  return core::DerivedFacts();
+  return core::Analysis();
 }
 
 }  // namespace kadenza::services::media

@@ -8,6 +8,7 @@
 #include "core/error.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
+#include "core/sound.hpp"
 #include "services/media/media_service.hpp"
 #include "services/media/messages.hpp"
 #include "services/media/worker/file_source.hpp"
@@ -21,9 +22,9 @@ core::Result<rules::ingest::Inspection> inspect(const rules::ingest::Excerpts& e
 using Emit = std::function<void(std::span<const std::uint8_t>)>;
 /// Emits the FLAC frames and returns the last piece.
 core::Result<CutPiece> cut(FileSource& source, rules::ingest::CueRange range, const Emit& emit);
-core::Result<core::DerivedFacts> analyse(FileSource& source);
+core::Result<core::Analysis> analyse(FileSource& source);
 /// The facts are empty.
-core::Result<core::DerivedFacts> verify(FileSource& source);
+core::Result<core::Analysis> verify(FileSource& source);
 core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels);
 core::Result<core::Image> resize(std::span<const std::uint8_t> picture, std::uint32_t pixels);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "services/listeners/similarity.hpp"
+#include "services/radio/similarity.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,9 +7,13 @@
 #include <cmath>
 #include <string_view>
 
-#include "core/identity.hpp"
+#include <fmt/format.h>
 
-namespace kadenza::services::listeners {
+#include "core/folded_names.hpp"
+#include "core/identity.hpp"
+#include "core/text.hpp"
+
+namespace kadenza::services::radio {
 namespace {
 
 constexpr double kYearsApartMax = 10;
@@ -33,6 +37,9 @@ constexpr auto kSpokenGenreParts = std::to_array<std::string_view>(
 /// Only as the whole genre: "Comedy Rock" and "Dub Poetry" are music.
 constexpr auto kSpokenGenres =
     std::to_array<std::string_view>({"book", "books", "comedy", "humor", "humour", "poetry", "news", "talk"});
+/// In a genre, an album or a title: most Christmas albums have a genre such as Jazz.
+constexpr auto kChristmasWords = std::to_array<std::string_view>(
+    {"christmas", " xmas", "x-mas", "navidad", "navide", "villancico", "weihnacht", "de noël", "di natale"});
 constexpr auto kChapterWords =
     std::to_array<std::string_view>({"chapter ", "capítulo ", "capitulo ", "kapitel ", "chapitre ",
                                      "capitolo ", "глава ", "episode ", "episodio "});
@@ -64,7 +71,8 @@ std::set<std::string> credit_names(const core::Tags& tags) {
 double overlap(const NameShares& shares, const std::set<std::string>& names) {
   double sum = 0;
   for (const auto& name : names) {
-    if (const auto found = shares.find(name); found != shares.end()) sum += found->second;
+    if (const auto found = shares.find(core::fold_name(name)); found != shares.end())
+      sum += found->second.share;
   }
   return std::min(sum, 1.0);
 }
@@ -74,9 +82,19 @@ bool has_numbered(std::string_view title, std::string_view word) {
   return at != std::string_view::npos && title.find_first_of("0123456789", at) == at + word.size();
 }
 
-/// A factor from 0.7 to 1.3.
-double score_jitter(core::Random& random) {
-  return 0.7 + static_cast<double>(random.below(601)) / 1000;
+std::string genre_words(std::string_view genre) {
+  std::string words = " ";
+  for (const auto& word : core::folded_words(genre)) words += word + ' ';
+  return words;
+}
+
+int first_release_year(const core::Tags& tags) {
+  return core::parse_integer<int>(tags.original_date.substr(0, 4)).value_or(tags.year);
+}
+
+void add_shares(NameShares& shares, const std::set<std::string>& names, double share) {
+  for (const auto& name : names)
+    shares.try_emplace(core::fold_name(name), NameShare{name}).first->second.share += share;
 }
 
 }  // namespace
@@ -86,20 +104,20 @@ SeedProfile profile_of(const std::vector<core::Song>& seeds) {
   std::vector<int> years;
   for (const auto& song : seeds) {
     const double share = 1.0 / static_cast<double>(seeds.size());
-    for (const auto& name : telling_names(song.tags.genres)) profile.genres[name] += share;
-    for (const auto& name : artist_names(song.tags)) profile.artists[name] += share;
-    for (const auto& name : credit_names(song.tags)) profile.credits[name] += share;
+    add_shares(profile.genres, telling_names(song.tags.genres), share);
+    add_shares(profile.artists, artist_names(song.tags), share);
+    add_shares(profile.credits, credit_names(song.tags), share);
     profile.songs.insert(song.id);
-    if (song.tags.year != 0) years.push_back(song.tags.year);
+    if (const int year = first_release_year(song.tags); year != 0) years.push_back(year);
   }
   std::ranges::sort(years);
   if (!years.empty()) profile.year = years[years.size() / 2];
   return profile;
 }
 
-std::vector<std::string> main_names(const NameShares& shares, std::size_t count, core::Random& random) {
+std::vector<std::string> main_names(const NameShares& shares, std::size_t count) {
   std::multimap<double, std::string, std::greater<>> ranked;
-  for (const auto& [name, share] : shares) ranked.emplace(share * score_jitter(random), name);
+  for (const auto& [key, one] : shares) ranked.emplace(one.share, one.name);
   std::vector<std::string> names;
   for (const auto& [share, name] : ranked) {
     if (names.size() < count) names.push_back(name);
@@ -143,38 +161,55 @@ std::map<core::SongId, double> song_ties(const SeedProfile& profile, const std::
   return ties;
 }
 
-double similarity(const core::Song& song, const SeedProfile& profile, double tie,
-                  const core::Annotation& mine) {
-  if (song.missing || mine.rating == 1 || is_spoken_word(song.tags)) return 0;
+double tag_evidence(const core::Song& song, const SeedProfile& profile, double tie) {
   auto people = artist_names(song.tags);
   people.merge(credit_names(song.tags));
-  const double evidence = 4 * overlap(profile.genres, telling_names(song.tags.genres)) +
-                          2 * overlap(profile.artists, people) + 2 * overlap(profile.credits, people) +
-                          std::min(tie, 4.0);
-  double bonus = (mine.starred ? 0.1 : 0) + (mine.rating > 3 ? 0.1 : 0);
-  if (profile.year != 0 && song.tags.year != 0)
-    bonus += 0.25 * std::max(0.0, 1 - std::abs(song.tags.year - profile.year) / kYearsApartMax);
-  return evidence * (1 + bonus);
+  return 4 * overlap(profile.genres, telling_names(song.tags.genres)) + 2 * overlap(profile.artists, people) +
+         2 * overlap(profile.credits, people) + std::min(tie, 4.0);
 }
 
-std::vector<core::Song> varied(std::vector<std::pair<double, core::Song>> scored, std::size_t limit,
-                               core::Random& random) {
-  using Ranking = std::multimap<double, core::Song*, std::greater<>>;
-  Ranking jittered;
-  for (auto& [score, song] : scored) jittered.emplace(score * score_jitter(random), &song);
-  Ranking spread;
-  std::map<core::ArtistId, std::set<std::string>> titles;
-  for (const auto& [score, song] : jittered) {
-    auto& taken = titles[song->artist_id()];
-    const double penalty = 1 + 0.25 * static_cast<double>(taken.size());
-    if (taken.insert(core::normalise(song->tags.qualified_title())).second)
-      spread.emplace(score / penalty, song);
-  }
-  std::vector<core::Song> songs;
-  for (const auto& [score, song] : spread) {
-    if (songs.size() < limit) songs.push_back(std::move(*song));
-  }
-  return songs;
+double era_match(const core::Song& song, const SeedProfile& profile) {
+  const int year = first_release_year(song.tags);
+  return profile.year == 0 || year == 0 ? 0
+                                        : std::max(0.0, 1 - std::abs(year - profile.year) / kYearsApartMax);
 }
 
-}  // namespace kadenza::services::listeners
+Style style_of(const core::Tags& tags) {
+  Style style{.spoken = is_spoken_word(tags)};
+  for (const auto& genre : tags.genres)
+    style.genres += fmt::format("{}|{}|", genre_words(genre), core::fold_name(genre));
+  const auto text = style.genres + core::lower_ascii(fmt::format(" {} {}", tags.album, tags.title));
+  if (std::ranges::any_of(kChristmasWords, [&](auto word) { return text.contains(word); }))
+    style.genres += " christmas |christmas|";
+  return style;
+}
+
+GenreList::GenreList(const std::vector<std::string>& genres) {
+  for (const auto& genre : genres) {
+    patterns_.push_back(fmt::format("|{}|", core::fold_name(genre)));
+    if (auto words = genre_words(genre); words.size() > 1) patterns_.push_back(std::move(words));
+  }
+}
+
+bool GenreList::matches(const Style& style) const {
+  return std::ranges::any_of(patterns_, [&](const auto& pattern) { return style.genres.contains(pattern); });
+}
+
+std::string artist_key(const core::Song& song) {
+  const std::string name(song.tags.main_artist());
+  return telling_names({name}).empty() ? song.id.text() : core::fold_name(name);
+}
+
+std::string version_key(const core::Song& song) {
+  std::string_view title = song.tags.title;
+  for (const std::string_view opening : {" - ", "[", "("}) {
+    const auto at = title.rfind(opening);
+    if (at != std::string_view::npos && at > 0 && core::variant_marks(title.substr(at)) != 0)
+      title = title.substr(0, at);
+  }
+  const auto folded = core::fold_title(title);
+  return core::is_placeholder(folded) ? song.id.text()
+                                      : fmt::format("{}\n{}\n{}", artist_key(song), folded, song.tags.work);
+}
+
+}  // namespace kadenza::services::radio

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/blocking.hpp"
+#include "core/identity.hpp"
+#include "services/radio/recommender.hpp"
+#include "services/radio/taste.hpp"
+
+namespace kadenza::services::radio {
+namespace {
+
+constexpr std::size_t kMixSongs = 30, kMixSongsMin = 3;
+constexpr std::size_t kAroundMixes = 2, kFriendMixes = 3, kFriendsTried = 6, kMixesMin = 3, kMixSeeds = 3;
+
+}  // namespace
+
+/// Makes one listener's mixes for one day. Nothing is stored: each choice depends only on the listener, the
+/// day, the library and the Taste, so every node makes the same ones.
+class Recommender::MixMaker {
+ public:
+  using Done = core::Task<core::Result<void>>;
+
+  MixMaker(Recommender& owner, const Listener& listener, const Audience& audience, core::WallTime day)
+      : owner_(owner),
+        listener_(listener),
+        audience_(audience),
+        day_(day),
+        salt_(rank_of(listener.who.user, static_cast<std::uint64_t>(day.time_since_epoch().count()))) {}
+
+  List<core::Mix> make(const core::Collections& collections) {
+    auto read = [this] { taste_ = taste_of(*listener_.mine, *listener_.groups, day_, salt_); };
+    co_await core::run_on(owner_.parts_.blocking, std::move(read));
+    co_await choose_seeds();
+    for (const auto& seed : seeds_) {
+      if (mixes_.size() < kAroundMixes) KADENZA_CO_TRY_VOID(co_await add_around("around", seed));
+    }
+    KADENZA_CO_TRY_VOID(co_await add_friends(collections));
+    KADENZA_CO_TRY_VOID(co_await add_forgotten());
+    if (mixes_.size() < kMixesMin) KADENZA_CO_TRY_VOID(co_await add_discoveries());
+    co_return std::move(mixes_);
+  }
+
+ private:
+  static std::uint64_t rank_of(const std::string& name, std::uint64_t salt) {
+    return shuffled_rank(core::song_id(name, "", ""), salt);
+  }
+
+  Search search(std::vector<Song> seeds = {}) const {
+    auto made = search_for(listener_, audience_, std::move(seeds), kMixSongs, salt_ + mixes_.size());
+    made.uses_taste = false;
+    return made;
+  }
+
+  void add(const char* kind, std::string_view subject, std::vector<Song> songs) {
+    if (songs.size() >= kMixSongsMin) mixes_.push_back({kind, std::string(subject), std::move(songs)});
+  }
+
+  /// Eligible favourites by different artists.
+  core::Task<void> choose_seeds() {
+    const auto eligible = search().query.allows_style;
+    for (const auto& item : taste_.favourites) {
+      if (seeds_.size() == kMixSeeds) break;
+      auto reading = item.kind == core::ItemKind::kSong
+                         ? owner_.songs_of(std::vector(1, core::SongId{item.id.bytes}), listener_.deadline)
+                         : owner_.seed_songs(listener_, item);
+      const auto songs = co_await std::move(reading);
+      if (!songs || songs->empty()) continue;
+      const auto& song = *std::ranges::min_element(
+          *songs, {}, [this](const Song& one) { return shuffled_rank(one.id, salt_); });
+      if (!song.missing && eligible(style_of(song.tags)) && artists_.insert(artist_key(song)).second)
+        seeds_.push_back(song);
+    }
+  }
+
+  Done add_around(const char* kind, const Song& seed) {
+    const auto near = search(std::vector(1, seed));
+    KADENZA_CO_TRY(auto found, co_await owner_.candidates(listener_, near));
+    auto songs = pick(std::move(found), std::span(&seed, 1), kMixSongs - 1, salt_);
+    songs.insert(songs.begin(), seed);
+    add(kind, seed.tags.main_artist(), std::move(songs));
+    co_return core::Result<void>();
+  }
+
+  Done add_friends(const core::Collections& collections) {
+    KADENZA_CO_TRY(auto names, co_await owner_.collectors(collections, listener_.deadline));
+    std::erase(names, listener_.who.user);
+    if (names.empty()) co_return core::Result<void>();
+    std::ranges::sort(names, {}, [this](const auto& name) { return rank_of(name, salt_); });
+    names.resize(std::min(names.size(), kFriendsTried));
+    KADENZA_CO_TRY(auto own, co_await owner_.albums_of(listener_, listener_.who.user, collections));
+    std::ranges::sort(own);
+    const auto enough = mixes_.size() + kFriendMixes;
+    for (const auto& name : names) {
+      if (mixes_.size() == enough) break;
+      KADENZA_CO_TRY(const auto theirs, co_await owner_.albums_of(listener_, name, collections));
+      std::vector<core::AlbumId> albums;
+      for (const auto& id : theirs) {
+        if (std::ranges::binary_search(own, id)) continue;
+        albums.push_back(id);
+        for (const auto& version : listener_.groups->group_of(core::ItemRef::of(id)))
+          albums.push_back({version.item.id.bytes});
+      }
+      KADENZA_CO_TRY_VOID(co_await add_friend(name, albums));
+    }
+    co_return core::Result<void>();
+  }
+
+  Done add_friend(const std::string& name, const std::vector<core::AlbumId>& albums) {
+    std::vector<Candidate> all;
+    for (std::size_t i = 0; i == 0 || i < seeds_.size(); ++i) {
+      auto near = seeds_.empty() ? search() : search(std::vector(1, seeds_[i]));
+      near.query.albums = albums;
+      near.exclude([this](const core::SongId& id) { return taste_.played.contains(id); });
+      KADENZA_CO_TRY(auto found, co_await owner_.candidates(listener_, near));
+      std::ranges::move(found, std::back_inserter(all));
+    }
+    add("friend", name, pick(std::move(all), {}, kMixSongs, salt_));
+    co_return core::Result<void>();
+  }
+
+  Done add_forgotten() {
+    auto named = search();
+    named.query.any = 0;
+    named.query.named = taste_.forgotten;
+    KADENZA_CO_TRY(auto found, co_await owner_.candidates(listener_, named));
+    add("forgotten", "", pick(std::move(found), {}, kMixSongs, salt_));
+    co_return core::Result<void>();
+  }
+
+  Done add_discoveries() {
+    const auto any = search();
+    KADENZA_CO_TRY(const auto found, co_await owner_.candidates(listener_, any));
+    for (const auto& one : found) {
+      if (mixes_.size() < kMixesMin && artists_.insert(artist_key(one.song)).second)
+        KADENZA_CO_TRY_VOID(co_await add_around("discover", one.song));
+    }
+    co_return core::Result<void>();
+  }
+
+  Recommender& owner_;
+  const Listener& listener_;
+  const Audience& audience_;
+  const core::WallTime day_;
+  const std::uint64_t salt_;
+  Taste taste_;
+  std::vector<Song> seeds_;
+  std::set<std::string> artists_;  // of all seeds so far
+  std::vector<core::Mix> mixes_;
+};
+
+Recommender::List<core::Mix> Recommender::mixes(const Audience& audience,
+                                                const core::Collections& collections, core::WallTime day,
+                                                Deadline deadline) {
+  KADENZA_CO_TRY(const auto listener, co_await listener_of(audience.who, deadline));
+  MixMaker maker(*this, listener, audience, day);
+  co_return co_await maker.make(collections);
+}
+
+}  // namespace kadenza::services::radio

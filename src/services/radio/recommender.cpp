@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/radio/recommender.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "core/blocking.hpp"
+
+namespace kadenza::services::radio {
+namespace {
+
+constexpr std::size_t kIndexPageSongs = 500;
+/// A huge library is loaded over several requests, which choose from the part that is there.
+constexpr auto kIndexLoadTime = std::chrono::seconds(4);
+constexpr std::size_t kCandidatesPerPick = 4, kCandidatesMin = 40;
+
+}  // namespace
+
+Recommender::List<SongIndex::Hit> Recommender::with_index(
+    const std::function<std::vector<SongIndex::Hit>()>& work, Deadline deadline) {
+  const auto began = parts_.clock.now();
+  KADENZA_CO_TRY(const auto turn, co_await index_turn_.acquire(deadline - began));
+  if (index_.last_change() == 0) {
+    KADENZA_CO_TRY(const auto totals, co_await parts_.library.totals(deadline));
+    index_.reserve(totals.songs);
+  }
+  while (parts_.clock.now() < began + kIndexLoadTime) {
+    KADENZA_CO_TRY(const auto changes,
+                   co_await parts_.library.song_changes(index_.last_change(), kIndexPageSongs, deadline));
+    if (changes.last == index_.last_change()) break;
+    auto apply = [&] { index_.apply(changes); };
+    co_await core::run_on(parts_.blocking, std::move(apply));
+  }
+  auto run = [&] {
+    if (!index_.update_sounds(parts_.sounds)) parts_.sounds.request_exchange();
+    return work();
+  };
+  co_return co_await core::run_on(parts_.blocking, std::move(run));
+}
+
+core::Task<core::Result<Recommender::Listener>> Recommender::listener_of(core::Principal who,
+                                                                         Deadline deadline) {
+  KADENZA_CO_TRY(const auto groups, co_await parts_.library.groups(deadline));
+  const auto own = co_await parts_.listeners.annotations(who, deadline);
+  Listener listener{std::move(who), deadline, groups, core::across_groups(own, groups)};
+  co_return listener;
+}
+
+void Recommender::Search::exclude(std::function<bool(const core::SongId&)> excluded) {
+  query.allows = [before = std::move(query.allows), test = std::move(excluded)](const core::SongId& id) {
+    return !test(id) && before(id);
+  };
+}
+
+Recommender::Search Recommender::search_for(const Listener& listener, const Audience& audience,
+                                            std::vector<Song> seeds, std::size_t limit, std::uint64_t salt) {
+  const GenreList skipped(audience.skipped_genres);
+  const auto all_or_drop = [&](const auto& test) {
+    const bool all = !seeds.empty() && std::ranges::all_of(seeds, test);
+    if (!all) std::erase_if(seeds, test);
+    return all;
+  };
+  const bool spoken = all_or_drop([](const Song& song) { return is_spoken_word(song.tags); });
+  auto genres = audience.skipped_genres;
+  if (all_or_drop([&](const Song& song) { return skipped.matches(style_of(song.tags)); })) {
+    std::set<Style> styles;
+    for (const auto& song : seeds) styles.insert(style_of(song.tags));
+    std::erase_if(genres, [&](const auto& genre) {
+      return std::ranges::none_of(styles, std::bind_front(&GenreList::matches, GenreList({genre})));
+    });
+  } else {
+    genres.clear();
+  }
+
+  Search search;
+  search.profile = profile_of(seeds);
+  auto& query = search.query;
+  query.seeds.assign(search.profile.songs.begin(), search.profile.songs.end());
+  query.allows_style = [spoken, skipped, wanted = GenreList(genres)](const Style& style) {
+    return (spoken || !style.spoken) && (!skipped.matches(style) || wanted.matches(style));
+  };
+  query.allows = [&listener](const core::SongId& id) {
+    return listener.groups->lead(id) == id && listener.mine->of(core::ItemRef::of(id)).rating != 1;
+  };
+  query.nearest = std::max(kCandidatesMin, kCandidatesPerPick * limit);
+  query.per_artist = 2 + limit / 2;
+  query.related = query.nearest / 2;
+  query.genres = GenreList(main_names(search.profile.genres, 3));
+  query.any = limit + 4;
+  query.salt = salt;
+  return search;
+}
+
+Recommender::List<Candidate> Recommender::candidates(const Listener& listener, const Search& search) {
+  const std::function find = [&] { return index_.find(search.query); };
+  KADENZA_CO_TRY(const auto hits, co_await with_index(find, listener.deadline));
+  KADENZA_CO_TRY(auto matches, co_await matches_of(hits, listener.deadline));
+  auto work = [&] {
+    std::vector<Candidate> rated;
+    rated.reserve(matches.size());
+    for (const auto& hit : hits) {
+      if (rated.size() == matches.size() || matches[rated.size()].song.id != hit.id) continue;
+      const auto tie = search.ties.find(hit.id);
+      rated.push_back(
+          rate(std::move(matches[rated.size()].song), hit, search.profile,
+               tie == search.ties.end() ? 0 : tie->second,
+               search.uses_taste ? listener.mine->of(core::ItemRef::of(hit.id)) : core::Annotation()));
+    }
+    return rated;
+  };
+  co_return co_await core::run_on(parts_.blocking, std::move(work));
+}
+
+Recommender::List<core::Song> Recommender::songs_of(std::vector<core::SongId> ids, Deadline deadline) {
+  core::LookupRequest request;
+  request.songs = std::move(ids);
+  request.best_effort = true;
+  KADENZA_CO_TRY(auto found, co_await parts_.library.lookup(std::move(request), deadline));
+  co_return present(std::move(found.songs));
+}
+
+Recommender::List<core::SonicMatch> Recommender::matches_of(std::vector<SongIndex::Hit> hits,
+                                                            Deadline deadline) {
+  std::vector<core::SongId> ids(hits.size());
+  std::ranges::transform(hits, ids.begin(), &SongIndex::Hit::id);
+  KADENZA_CO_TRY(auto songs, co_await songs_of(std::move(ids), deadline));
+  std::vector<core::SonicMatch> matches;
+  matches.reserve(songs.size());
+  for (const auto& hit : hits) {
+    if (matches.size() == songs.size() || songs[matches.size()].id != hit.id) continue;
+    matches.push_back(
+        {std::move(songs[matches.size()]), hit.distance ? 1 / (1 + std::pow(*hit.distance / 2.0, 2)) : 0});
+  }
+  co_return matches;
+}
+
+Recommender::List<core::SonicMatch> Recommender::sonic_neighbours(core::SongId song, std::size_t limit,
+                                                                  Deadline deadline) {
+  KADENZA_CO_TRY_VOID(co_await parts_.library.song(song, deadline));
+  const std::function find = [&] {
+    SongIndex::Query query;
+    query.seeds = {song};
+    query.allows = [&](const core::SongId& id) { return id != song; };
+    query.nearest = limit;
+    return index_.find(query);
+  };
+  KADENZA_CO_TRY(auto hits, co_await with_index(find, deadline));
+  co_return co_await matches_of(std::move(hits), deadline);
+}
+
+Recommender::List<core::SonicMatch> Recommender::sonic_path(core::SongId from, core::SongId to,
+                                                            std::size_t limit, Deadline deadline) {
+  KADENZA_CO_TRY_VOID(co_await parts_.library.song(from, deadline));
+  KADENZA_CO_TRY_VOID(co_await parts_.library.song(to, deadline));
+  KADENZA_CO_TRY(const auto groups, co_await parts_.library.groups(deadline));
+  const std::function find = [&] {
+    const auto allows = [&](const core::SongId& id) {
+      return groups->lead(id) == id && id != groups->lead(from) && id != groups->lead(to);
+    };
+    std::vector<SongIndex::Hit> path;
+    if (from != to)
+      path = index_.path(from, to, std::clamp<std::size_t>(limit, 2, core::kSonicPathSongsMax) - 2, allows);
+    path.insert(path.begin(), SongIndex::Hit{from, 0.0F});
+    return path;
+  };
+  KADENZA_CO_TRY(auto hits, co_await with_index(find, deadline));
+  co_return co_await matches_of(std::move(hits), deadline);
+}
+
+}  // namespace kadenza::services::radio

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <random>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/amendments.hpp"
+#include "core/folded_names.hpp"
+#include "core/groups.hpp"
+#include "unit/services/catalogue/catalogue_fixture.hpp"
+
+namespace kadenza::services {
+namespace {
+
+using Grouping = CatalogueTest;
+using Rip = std::vector<core::Song>;
+
+constexpr std::array kRipTitles{"Harbour", "Lantern", "Meadow", "Orchard",
+                                "Quarry",  "Thistle", "Willow", "Zephyr"};
+
+Rip rip_of(const std::string& owner, const std::string& artist, const std::string& album,
+           std::size_t tracks = 4, const std::string& note = "", int longer_by = 0) {
+  Rip songs;
+  for (std::size_t i = 0; i < tracks; ++i) {
+    auto& song = songs.emplace_back(sample_song({.title = kRipTitles.at(i) + note,
+                                                 .artist = artist,
+                                                 .album = album,
+                                                 .track = static_cast<std::uint16_t>(i + 1)}));
+    song.owner = owner;
+    song.properties.duration += std::chrono::seconds(20 * static_cast<int>(i) + longer_by);
+  }
+  return songs;
+}
+
+core::Song edited_row(const core::Song& song, const char* field, const std::string& value) {
+  const auto amendment = core::next_amendment(song, field, value, at_ms(1'000'000));
+  return core::amended(song, std::span(&amendment, 1));
+}
+
+/// The tracks of each listed album.
+std::map<core::AlbumId, std::vector<core::SongId>> shown_albums(const catalogue::Catalogue& rows) {
+  std::map<core::AlbumId, std::vector<core::SongId>> shown;
+  const auto page = rows.albums({.page = {.limit = 500}, .grouped = true}).value();
+  for (const auto& album : page.items) {
+    const auto detail = rows.grouped_album(album.id).value();
+    for (const auto& song : detail.songs) shown[album.id].push_back(song.id);
+    EXPECT_EQ(album.song_count, detail.songs.size());
+  }
+  return shown;
+}
+
+TEST(FoldedNames, JoinSpellingsAndNothingElse) {
+  for (const auto& [a, b] : {std::pair("Björk", "BJORK"),
+                             {"The Anvils", "Anvils, The"},
+                             {"Salt & Stone", "Salt and Stone"},
+                             {"Hip-Hop", "hiphop"},
+                             {"R&B", "RnB"},
+                             {"R.E.M.", "REM"}})
+    EXPECT_EQ(core::fold_name(a), core::fold_name(b));
+  for (const auto& [a, b] : {std::pair("÷", "+"), {"!!!", "..."}, {"The The", ""}, {"かき", "がき"}})
+    EXPECT_NE(core::fold_name(a), core::fold_name(b));
+  for (const auto* same :
+       {"Tides (2011 Remaster)", "Tides [Deluxe Edition]", "Tides feat. Ben", "Tides - Remastered"})
+    EXPECT_EQ(core::fold_title(same), "tides");
+  for (const auto* other :
+       {"Tides (Live)", "Tides (Mono)", "Tides - EP", "Tides - Single", "Tides, Vol. 2", "Tides (Remix)"})
+    EXPECT_NE(core::fold_title(other), "tides");
+}
+
+TEST_F(Grouping, PlaysEachTrackOnceAndLosslessFirst) {
+  const auto flac = rip_of("ana", "Björk", "Tides");
+  auto deluxe = rip_of("bob", "Bjork", "Tides (Deluxe Edition)", 5, " (Remastered)", 2);
+  for (auto& song : deluxe) song.properties = {.duration = song.properties.duration};
+  add(flac);
+  add(deluxe);
+  ASSERT_TRUE(rows.merge(Rip{core::with_missing(flac[1], true, at_ms(5))}));
+  const auto shown = shown_albums(rows);
+  ASSERT_EQ(shown.size(), 1U);
+  EXPECT_EQ(shown.begin()->second,
+            (std::vector{flac[0].id, deluxe[1].id, flac[2].id, flac[3].id, deluxe[4].id}));
+  EXPECT_EQ(rows.albums({})->items.size(), 2U);
+  EXPECT_EQ(rows.grouped_artist(flac[0].artist_id())->albums.size(), 1U);
+}
+
+TEST_F(Grouping, KeepsAlbumsThatOnlyLookAlikeApart) {
+  const std::vector rips{rip_of("ana", "Anvils", "Hits"),
+                         rip_of("bob", "Birches", "Hits"),
+                         rip_of("bob", "Anvils", "Hits (Live)"),
+                         rip_of("bob", "Anvils", "Hits, Vol. 2"),
+                         rip_of("ana", "Anvils", "Unknown Album"),
+                         rip_of("bob", "The Anvils", "Unknown Album"),
+                         rip_of("ana", "Dvořák", "Symphony 9", 4, ": Allegro"),
+                         rip_of("bob", "Dvorak", "Symphony 9", 4, ": Allegro", 9)};
+  for (const auto& rip : rips) add(rip);
+  EXPECT_EQ(shown_albums(rows).size(), rips.size());
+}
+
+/// Overlapping rips, followed by edits and removals of some of their songs.
+Rip random_history(std::mt19937& random) {
+  const std::vector<std::string> artists{"Björk", "Bjork", "The Bjork", "Anvils"},
+      owners{"ana", "bob", "eva"};
+  const std::vector<std::string> albums{"Tides", "Tides!", "Tides (Deluxe)", "Tides (Live)", "Unknown Album"},
+      notes{"", "", " (Remaster)", " (Live)"};
+  const auto any = [&](const auto& list) { return list[random() % list.size()]; };
+  std::set<core::SongId> ids;
+  Rip history;
+  for (int i = 0; i < 12; ++i) {
+    for (auto& song : rip_of(any(owners), any(artists), any(albums), 1 + random() % 8, any(notes),
+                             any(std::array{0, 0, 2, 9, 40}))) {
+      song.first_stored = at_ms(static_cast<std::int64_t>(random() % 50));
+      if (random() % 8 != 0 && ids.insert(song.id).second) history.push_back(song);
+    }
+  }
+  for (int i = 0; i < 4; ++i) {
+    history.push_back(edited_row(any(history), "removed", "1"));
+    history.push_back(edited_row(any(history), "album", any(albums)));
+    history.push_back(edited_row(any(history), "artist", any(artists)));
+  }
+  return history;
+}
+
+void expect_all_reachable(const catalogue::Catalogue& rows) {
+  std::multiset<core::SongId> tracks;
+  for (const auto& [album, songs] : shown_albums(rows)) tracks.insert(songs.begin(), songs.end());
+  const auto groups = rows.groups().value();
+  const auto all = rows.songs({.page = {.limit = 500}}).value();
+  for (const auto& song : all.items) EXPECT_EQ(tracks.count(groups->lead(song.id)), 1U) << song.tags.title;
+  EXPECT_EQ(rows.songs({.page = {.limit = 500}, .grouped = true})->items.size(), tracks.size());
+}
+
+class GroupingSeeds : public CatalogueTest, public ::testing::WithParamInterface<unsigned> {};
+INSTANTIATE_TEST_SUITE_P(Seeds, GroupingSeeds, ::testing::Range(0U, 20U));
+
+TEST_P(GroupingSeeds, AnyOrderGivesTheSameGroupsAndVersionsAreIndependent) {
+  std::mt19937 random(GetParam());
+  auto history = random_history(random);
+  ASSERT_TRUE(rows.merge(history));
+  const kadenza::testing::TemporaryFolder elsewhere;
+  const auto other_database = catalogue::Database::open(elsewhere.path()).value();
+  catalogue::Catalogue other(*other_database);
+  std::ranges::shuffle(history, random);
+  for (const auto& row : history) ASSERT_TRUE(other.merge(Rip{row}));
+  EXPECT_EQ(shown_albums(rows), shown_albums(other));
+  expect_all_reachable(other);
+
+  auto albums = rows.albums({}).value().items;
+  std::ranges::shuffle(albums, random);
+  while (!albums.empty()) {
+    auto songs = rows.album(albums.back().id).value().songs;
+    albums.pop_back();
+    for (auto& song : songs)
+      song = albums.size() % 2 == 0 ? edited_row(song, "removed", "1") : edited_row(song, "album", "Renamed");
+    ASSERT_TRUE(rows.merge(songs));
+    for (const auto& album : albums)
+      EXPECT_EQ(rows.album(album.id).value().songs, other.album(album.id).value().songs);
+    expect_all_reachable(rows);
+  }
+}
+
+}  // namespace
+}  // namespace kadenza::services
