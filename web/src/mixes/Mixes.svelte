@@ -9,13 +9,18 @@
 
   /** Undefined while they load. */
   let { mixes }: { mixes?: Mix[] } = $props();
+
+  // One of each kind first, since a phone shows only two.
+  const ordered = $derived(
+    new Set([...(mixes ?? []).filter((mix, at, all) => mix.kind !== all[at - 1]?.kind), ...(mixes ?? [])]),
+  );
 </script>
 
 {#if mixes?.length !== 0}
   <Section title={t('mix.all')}>
     {#if mixes}
       <ul>
-        {#each mixes as mix (mix.id)}<MixCard {mix} />{/each}
+        {#each ordered as mix (mix.id)}<MixCard {mix} />{/each}
       </ul>
     {:else}
       <SkeletonGrid count={6} row />
@@ -27,7 +32,7 @@
   ul {
     display: grid;
     grid-auto-flow: column;
-    grid-auto-columns: min(44vw, 40vh, 186px);
+    grid-auto-columns: min(38vw, 40vh, 186px);
     gap: clamp(14px, 3vw, 20px);
     margin-inline: calc(-1 * var(--gutter));
     padding: 4px var(--gutter);

@@ -77,10 +77,10 @@
 <States loading={!ready} error={newest.error} retry={newest.load} partial={newest.value?.partial} {skeleton} />
 {#if ready}
   <div class="shelves">
-    {#if live.parts}<live.parts.OpenSessions />{/if}
     <Continue albums={shelves.recent} />
     {#if connection.reachable && !daily.error}<Mixes mixes={daily.value?.items} />{/if}
     {#if newest.value?.items.length === 0}<Lazy load={() => import('../home/NoAlbums.svelte')} />{/if}
+    {#if live.parts}<live.parts.OpenSessions />{/if}
     <Listening />
     <FriendLinks />
     <NameInvitation />

@@ -7,6 +7,7 @@
   import { Answer } from '../api/pager.svelte';
   import { joined } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { go } from '../router.svelte';
   import { lookUpSongs, readSession } from '../together/api';
   import { current } from '../together/current.svelte';
@@ -24,7 +25,7 @@
     return { session, song: songs.at(0) };
   });
   const together = $derived(current());
-  const title = $derived(t('together.invitation', { host }));
+  const title = $derived(t('together.invitation', { host: nameOf(host) }));
   const refusals = $derived<Record<number, string>>({ 403: t('together.removed'), 404: t('together.ended') });
   const refusal = $derived(refusals[answer.error?.status ?? (answer.value?.session.open === false ? 404 : 0)]);
 

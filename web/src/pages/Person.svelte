@@ -3,7 +3,7 @@
 <script lang="ts">
   import { Answer } from '../api/pager.svelte';
   import { person } from '../api/people';
-  import { joined } from '../format';
+  import type { Album } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { readPlaylists } from '../playlists/listed.svelte';
   import PlaylistCard from '../playlists/PlaylistCard.svelte';
@@ -28,33 +28,40 @@
   const comparisons = $derived(user === session.current?.user ? [] : (['only_theirs', 'shared'] as const));
   const opened = $derived(comparisons.find((one) => one === current().query.get('show')));
   const escaped = $derived(encodeURIComponent(user));
+  const recent = $derived(answer.value?.recent.slice(0, rowLength) ?? []);
+
+  /** The albums of the first row come last in the others. */
+  function row(albums: Album[]): Album[] {
+    const repeats = (album: Album) => Number(recent.some(({ id }) => id === album.id));
+    return [...albums].sort((a, b) => repeats(a) - repeats(b)).slice(0, rowLength);
+  }
 </script>
 
 {#snippet skeleton()}<SkeletonGrid count={6} />{/snippet}
 {#if answer.value}
-  {@const { name, recent } = answer.value}
+  {@const { name } = answer.value}
   <PageTitle title={name}
     >{#if name !== user}<p class="muted">{t('people.user', { user })}</p>{/if}</PageTitle
   >
   {#if opened}
     {@const { items, total } = answer.value[opened]}
     <Section
-      title={joined(
-        t(`people.${opened}`, { name }),
-        total > items.length ? t('people.first', { n: items.length, total }) : total,
-      )}
+      title={t(`people.${opened}`, {
+        name,
+        count: total > items.length ? t('people.first', { n: items.length, total }) : total,
+      })}
     >
       <Grid
         >{#each items as album (album.id)}<AlbumCard {album} />{/each}</Grid
       >
     </Section>
   {:else}
-    <AlbumRow title={t('home.newest')} albums={recent.slice(0, rowLength)} href="albums?added_by={escaped}" />
+    <AlbumRow title={t('home.newest')} albums={recent} href="albums?added_by={escaped}" />
     {#each comparisons as part (part)}
       {@const { items, total } = answer.value[part]}
       <AlbumRow
-        title={joined(t(`people.${part}`, { name }), total)}
-        albums={items.slice(0, rowLength)}
+        title={t(`people.${part}`, { name, count: total })}
+        albums={row(items)}
         href="person/{escaped}?show={part}"
       />
     {/each}

@@ -32,6 +32,7 @@
     padding: 6px 6px 6px 16px;
   }
   a {
+    white-space: nowrap;
     color: var(--accent-text);
     text-decoration: underline;
   }

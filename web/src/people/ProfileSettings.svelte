@@ -20,7 +20,9 @@
   const genres = $derived(drafts.skipped_genres ?? answer.value?.skipped_genres.join('; ') ?? '');
   let nameInput = $state<HTMLElement>();
   $effect(() => {
-    if (current().query.get('focus') === 'name') nameInput?.focus();
+    if (current().query.get('focus') !== 'name') return;
+    nameInput?.focus();
+    nameInput?.scrollIntoView({ block: 'center' });
   });
 
   const save = <Field extends keyof ProfileChanges>(field: Field, value: ProfileChanges[Field]) =>

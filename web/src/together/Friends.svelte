@@ -10,6 +10,7 @@
   import { t } from '../i18n/index.svelte';
   import { isLoopback } from '../library/other_nodes';
   import { middleware } from '../middleware.svelte';
+  import { nameOf } from '../people/names.svelte';
   import { attempt } from '../ui/attempt';
   import CopyField from '../ui/CopyField.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -64,14 +65,14 @@
         {@const doing = t(`together.state.${!online ? 'away' : device ? 'listening' : 'adding'}`)}
         <Row
           Icon={device ? Headphones : ListPlus}
-          name={user}
+          name={nameOf(user)}
           about={joined(user === host ? t('together.host') : '', doing)}
           active={online && !!device}
         >
           {#if host === me && user !== me}
             <Action
               text={t('together.remove')}
-              label={t('together.remove.named', { user })}
+              label={t('together.remove.named', { user: nameOf(user) })}
               run={() => together.send({ action: 'remove_guest', user })}
             />
           {/if}

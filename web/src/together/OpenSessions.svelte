@@ -3,6 +3,7 @@
 <script lang="ts">
   import Users from '@lucide/svelte/icons/users';
   import { t } from '../i18n/index.svelte';
+  import { nameOf } from '../people/names.svelte';
   import Section from '../ui/Section.svelte';
   import { current } from './current.svelte';
   import Row from './Row.svelte';
@@ -18,11 +19,11 @@
   <Section title={t('together.open_sessions')}>
     <ul>
       {#each sessions as { host, participants } (host)}
-        <Row Icon={Users} name={host} about={t('together.people', { n: participants })} active>
+        <Row Icon={Users} name={nameOf(host)} about={t('together.people', { n: participants })} active>
           <a
             class="button small"
             href="listen/{encodeURIComponent(host)}"
-            aria-label={t('together.join.named', { host })}>{t('together.join')}</a
+            aria-label={t('together.join.named', { host: nameOf(host) })}>{t('together.join')}</a
           >
         </Row>
       {/each}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { t } from '../i18n/index.svelte';
+import { nameOf } from '../people/names.svelte';
 import { player } from '../player/player.svelte';
 import type { SessionControls } from './controls';
 import { current } from './current.svelte';
@@ -16,7 +17,7 @@ export interface Status {
 export function companyOf({ session: { open, host, participants }, isHost, me }: SessionControls): string {
   if (!open) return '';
   if (isHost) return t('together.hosting', { n: participants.length });
-  return t(me?.device ? 'together.listening_with' : 'together.adding_to', { host });
+  return t(me?.device ? 'together.listening_with' : 'together.adding_to', { host: nameOf(host) });
 }
 
 /** Shown beside the player's controls while they make no sound here. The player bar has a row for the user's devices. */

@@ -32,8 +32,10 @@
     flex: 1 1 0;
     min-width: 0;
     max-width: max-content;
-    padding: 0 0 0 8px;
+    padding: 0 0 0 6px;
     border: 0;
+    border-right: 4px solid transparent;
+    box-shadow: 0 0 0 1px var(--line);
     background: var(--ground);
     color: var(--text);
     text-overflow: ellipsis;

@@ -6,6 +6,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 
 import type { Song } from '../../src/api/types';
+import { shelfLength } from '../../src/home/shelves';
 import { launch, listen, playsFor, signIn, visitor } from './browser';
 import { encode } from './encode';
 import { freePort, KadenzaNode, tone } from './node';
@@ -80,7 +81,8 @@ it('goes on with fitting music when an album ends', async () => {
   await button('Queue').click();
   const queue = page.getByRole('complementary', { name: 'Queue' });
   await queue.getByRole('heading', { name: 'Radio' }).waitFor();
-  expect(new Set(await queue.locator('.names button').allInnerTexts())).toEqual(new Set(['Dawn', 'Dusk', 'Blue']));
+  // Another genre comes after the fitting one, and spoken word never.
+  expect(await queue.locator('.names button').allInnerTexts()).toEqual(['Dawn', 'Dusk', 'Blue', 'Anvil']);
 });
 
 it('shows what friends add and play, unless they hide it', async () => {
@@ -97,9 +99,12 @@ it('shows what friends add and play, unless they hide it', async () => {
     visibility: 'collaborative',
     songs: [songs.Dusk.id, songs.Blue.id],
   });
+  // No album is on two shelves, so older ones appear only once Recently added is full.
+  for (let n = 0; n <= shelfLength; n += 1)
+    await node.upload(tone(700 + n, 1), { title: 'Filler', artist: 'Mine', album: `Mine ${n}` });
   await page.goto(node.url);
   await region('Friends are listening to').getByText('Anvil').waitFor();
-  await region('Added by friends').getByText('Added by bo').first().waitFor();
+  await region('From friends, new to you').getByText('Added by bo').first().waitFor();
   await region('From friends, new to you').getByText('Iron').waitFor();
   await region('Friends’ playlists').getByText('bo · 2 songs').waitFor();
 });

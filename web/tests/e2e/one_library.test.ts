@@ -59,7 +59,7 @@ afterAll(async () => {
 
 const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
 const link = (name: string | RegExp) => page.getByRole('link', { name, exact: true });
-const region = (name: string) => page.getByRole('region', { name });
+const region = (name: string | RegExp) => page.getByRole('region', { name });
 const texts = (selector: string) => () => page.locator(selector).allInnerTexts();
 const titles = texts('.row .title');
 
@@ -136,9 +136,13 @@ it("leads from the empty search to a friend's page", async () => {
   await link(/^Folk/).waitFor();
   await inspect(page, 'search_empty');
   await link('Bob').click();
-  await region('You both have · 1').getByText('Shore').waitFor();
+  await region(/^You both have\D+1\b/)
+    .getByText('Shore')
+    .waitFor();
   await inspect(page, 'person');
-  await region('Only Bob has · 5').getByText('Show all').click();
+  await region(/^Only Bob has\D+5\b/)
+    .getByText('Show all')
+    .click();
   await expect.poll(texts('article .title')).toHaveLength(5);
 });
 
