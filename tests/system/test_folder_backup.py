@@ -97,6 +97,9 @@ def test_either_of_two_overlapping_collections_comes_back_whole(new_node, tmp_pa
     subprocess.run(["diff", "-r", lost, roots[dead]], check=True)
     assert with_times(roots[dead]) == with_times(lost)
 
+    assert "--id" not in new.cli(*restore).stdout
+    nodes[1 - dead].cli_json("cluster", "remove", nodes[dead].name, "--yes", "--data", nodes[1 - dead].data)
+    wait_until(lambda: "--id" in new.cli(*restore).stdout, "a takeover is advised")
     advice = shlex.split(new.cli(*restore).stdout.split("kadenza ")[-1])
     assert "unencrypted" in new.cli(*advice).stdout and status(new)["id"] == ids[dead]
 

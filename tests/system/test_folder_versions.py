@@ -185,7 +185,7 @@ def test_a_whole_restore_has_a_vanished_duplicate_but_no_former_name(new_node, t
     wait_until(lambda: "Best/new name.mp3" in files(ana), "the move is found")
     before = tree(music)
     (music / "Best" / "hit.mp3").unlink()
-    wait_until(lambda: "Best/hit.mp3" not in files(ana), "the deletion is found")
+    wait_until(lambda: files(ana)["Best/hit.mp3"]["coverage"] == "deleted", "the deletion is found")
     folder(ana, "scan")
     folder(ben, "restore", music, "--to", tmp_path / "all")
     folder(ben, "restore", music, "--skip-deleted", "--to", tmp_path / "present")

@@ -2,13 +2,14 @@
 """Commands show what they give up, and a folder's files are its owner's."""
 import os
 import shutil
+import subprocess
 
 import pytest
 from kadenza import wait_until
 from retention.world import command, control, wait_for_none
 from test_container import at_terminal
 from test_folder_backup import said, status, wait_backed_up
-from test_holds import album, back_up, check_restore, hashes, scan
+from test_holds import album, alternates, back_up, check_restore, hashes, played, scan, upload
 
 pytestmark = pytest.mark.timeout(600)
 
@@ -38,7 +39,7 @@ def test_prune_takes_a_directory_and_asks_about_last_copies(world):
     assert declined.returncode == 1 and declined.stderr.startswith("Recordings that will then exist nowhere else: 3")
     assert at_terminal(ana, "n", "folder", "prune", root / "Old", "--all").returncode == 0
     assert losses(command(ana, "folder", "prune", "--all")) == everything[:1]
-    wait_until(lambda: "nowhere else: 3\n  Lost: 3 files" in ana.cli("trash", "empty", "--dry-run").stdout, "the trash")
+    wait_until(lambda: "nowhere else: 6\n  Lost: 3 files" in ana.cli("trash", "empty", "--dry-run").stdout, "the trash")
     assert losses(command(ana, "folder", "remove", root, "--forget", "--dry-run")) == [
         ("kept_elsewhere", "Kept", 3), ("kept_elsewhere", "Old", 3)]
     back_up(ana, album("Kept", 0, genre="Folk"))
@@ -80,6 +81,94 @@ def test_a_friend_cannot_give_up_her_folder_unnoticed(world, tmp_path, has_her_f
     command(ana, "folder", "add", ana.disk.root, "--id", ana.disk.id)
     wait_backed_up(ana)
     check_restore(world, bob, ana, files)
+
+
+def test_a_takeover_and_forget_leave_her_the_files_that_his_have_overwritten(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, files := album("Tides", 0) | album("Same", 10) | album("Moved", 20) | {"Tides/notes.txt": b"hers"})
+    wait_backed_up(ana)
+    ana.disk.die()
+    bob.disk.id, bob.disk.must_add = ana.disk.id, True
+    elsewhere = {f"His/{path}": content for path, content in album("Moved", 20, genre="His").items()}
+    scan(bob, album("Tides", 0, genre="His") | album("Same", 10) | elsewhere | {"Tides/notes.txt": b"his"})
+    assert "audio has changed" not in said(bob, "folder", "status")
+    assert not passes(bob, "erase", bob.disk.root / "Tides", "--yes")
+    command(bob, "folder", "prune", "--all")
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    bob.cli("trash", "empty", "--yes")
+    world.pass_days(33)
+    check_restore(world, bob, ana, files)
+
+
+@pytest.mark.parametrize("is_replaced_first", [False, True])
+def test_her_files_stay_hers_when_her_machine_is_replaced(world, is_replaced_first):
+    bob, ana = world.join(), world.join()
+    back_up(ana, files := album("Tides", 0))
+    wait_backed_up(ana)
+    ana.disk.die()
+    if is_replaced_first:
+        world.replace_data(ana, as_successor=True)
+    bob.disk.id, bob.disk.must_add = ana.disk.id, True
+    scan(bob, album("His", 10))
+    if not is_replaced_first:
+        world.replace_data(ana, as_successor=True)
+    assert command(bob, "folder", "prune", "--all")["released"] == 0
+    assert command(bob, "folder", "remove", ana.disk.id, "--forget")["returned_to"] == ana.name
+    bob.cli("trash", "empty", "--yes")
+    check_restore(world, ana, ana, files)
+
+
+def test_her_files_are_hers_again_when_she_takes_the_folder_back(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, files := album("Tides", 0) | album("Deleted", 10))
+    shutil.rmtree(ana.disk.root / "Deleted")
+    wait_backed_up(ana)
+    bob.disk.id, bob.disk.must_add = ana.disk.id, True
+    back_up(bob, files)
+    command(ana, "folder", "add", ana.disk.root, "--id", ana.disk.id)
+    wait_backed_up(ana)
+    assert command(ana, "folder", "prune", "--all")["released"] == 3
+    assert not command(ana, "folder", "remove", ana.disk.id, "--forget").get("returned_to")
+
+
+def test_a_full_friend_is_no_reason_to_prune_an_albums_only_backup(world):
+    ana, bob = world.join(), world.join()
+    back_up(ana, album("Kept", 0) | (old := album("Old", 10)) | album("Ignored", 20))
+    world.fill([bob])
+    scan(ana, album("Old", 10, extension="flac") | {"Ignored/.ndignore": b""})
+    for path in old:
+        (ana.disk.root / path).unlink()
+    assert losses(command(ana, "folder", "prune", ana.disk.root / "Old", "--all", "--dry-run")) == [
+        ("last_copy", "Old", 3)]
+    advice = wait_until(lambda: "folder prune" in (text := said(ana, "folder", "status")) and text, "the advice")
+    assert "--all --dry-run”" in advice and "--all”" not in advice
+
+
+def test_pruning_replaced_files_frees_them_unless_they_were_uploaded(world):
+    ana, _ = world.join(), world.join()
+    old, new = album("Old", 10), album("Old", 10, extension="flac")
+    upload(ana, {"before": old["Old/1.mp3"]})
+    back_up(ana, old)
+    upload(ana, {"after": old["Old/2.mp3"]})
+    back_up(ana, new)
+    for path in old:
+        (ana.disk.root / path).unlink()
+    wait_backed_up(ana)
+    wait_until(lambda: played(ana) == [hashes(new)] and alternates(ana) == hashes(old), "the upgrade")
+    command(ana, "folder", "prune", ana.disk.root / "Old", "--all")
+    (spare,) = hashes({"": old.pop("Old/3.mp3")})
+    assert alternates(ana) == hashes(old)
+    wait_until(lambda: ana.cli("trash", "empty", "--yes") and spare not in world.stored(), "the space is freed")
+
+
+def test_a_silent_flac_replaces_nothing(world):
+    ana = world.join()
+    scan(ana, album("Kept", 0) | album("Old", 10, seconds=10, tracks=1))
+    old = ana.disk.root / "Old/1.mp3"
+    subprocess.run(["ffmpeg", "-nostdin", "-i", old, "-af", "volume=0", old.with_suffix(".flac")], check=True)
+    old.unlink()
+    wait_for_none(ana.disk.scan, "a scan")
+    assert status(ana)["replaced"] == 0
 
 
 def test_she_is_told_that_a_friend_has_forgotten_her_folder(world):

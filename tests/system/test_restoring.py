@@ -158,11 +158,21 @@ def test_files_that_cannot_be_fetched_keep_the_restore_open(world):
     assert "no unfinished restore" in folder(ana, "restore", "--cancel", expect=1)["error"]["detail"]
 
 
-def test_an_older_copy_in_the_way_does_not_replace_the_backup(world):
+def put_an_older_copy(node, keeps_dates=True):
+    """As `cp` does from an old disk, with or without -p."""
+    node.disk.write("Tides/1.mp3", album("Tides", 0)["Tides/1.mp3"])
+    os.utime(node.disk.root / "Tides/1.mp3", (1e9, 1e9))
+    if not keeps_dates:
+        for path in node.disk.root.rglob("*.mp3"):
+            path.touch()
+
+
+@pytest.mark.parametrize("keeps_dates", [False, True])
+def test_an_older_copy_in_the_way_does_not_replace_the_backup(world, keeps_dates):
     _, ana = world.join(), world.join()
     back_up(ana, files := album("Tides", 0, genre="Folk"))
     world.replace_data(ana, as_successor=True)
-    ana.disk.write("Tides/1.mp3", album("Tides", 0)["Tides/1.mp3"])
+    put_an_older_copy(ana, keeps_dates)
     assert folder(ana, "restore", "--yes", expect=1)["conflicts"] == 1
     assert not ana.disk.scan() and "restoring" in causes(ana)
     (ana.disk.root / "Tides/1.mp3").unlink()
@@ -390,7 +400,7 @@ def test_restoring_one_album_does_not_settle_another_ones_conflict(world):
     _, ana = world.join(), world.join()
     back_up(ana, album("Tides", 0, genre="Folk") | album("Other", 10))
     world.replace_data(ana, as_successor=True)
-    ana.disk.write("Tides/1.mp3", album("Tides", 0)["Tides/1.mp3"])
+    put_an_older_copy(ana)
     assert "not restored yet" in folder(ana, "remove", ana.disk.id, "--forget", expect=1)["error"]["detail"]
     assert folder(ana, "restore", "--yes", expect=1)["conflicts"] == 1
     folder(ana, "restore", ana.disk.root / "Other")
@@ -466,5 +476,5 @@ def test_a_friends_folder_is_neither_restored_unasked_nor_offered_while_its_node
         assert "no folder to restore" in folder(ben, "restore", *options, expect=1)["error"]["detail"]
     world.stop(ana)
     advice = said(ben, "folder", "restore", ana.disk.id, "--to", tmp_path / "Copy")
-    assert "Only if that machine is gone for good" in advice
+    assert "keeps its folder" in advice and "--id" not in advice
     assert "is only offline" in ben.cli("folder", "restore", "--yes", "--data", ben.data).stderr

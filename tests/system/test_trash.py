@@ -74,7 +74,9 @@ def test_removed_songs_are_listed_restored_and_emptied(new_node, next_tune):
     assert "Song removed" in row and "admin" in row
 
     assert node.cli_json("trash", "restore", row.split()[0])["songs"][0]["id"] == wanted["id"]
-    assert node.cli_json("trash", "empty", "--yes") == {"files": 1, "bytes": unwanted["size"], "skipped": []}
+    emptied = node.cli_json("trash", "empty", "--yes")
+    assert emptied.pop("preview")["files"]["last_copy"] == 1
+    assert emptied == {"files": 1, "bytes": unwanted["size"], "skipped": []}
     wait_until(lambda: not node.holds(unwanted), "the space is freed")
     assert trash(node) == [] and node.audio(wanted["id"]).content == tune
 

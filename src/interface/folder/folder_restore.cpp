@@ -423,17 +423,21 @@ class FolderRestore {
     return {};
   }
 
-  /// Whether a lost machine's folder is still at its path: most files are there, and no restore has written
-  /// them.
+  /// Whether a lost machine's folder is still at its path: most files are there with their dates, and no
+  /// restore has written them.
   bool has_disk_survived(const BackupEntries& backup) const {
     const auto& earlier = restore_in(restorable_, options_.folder);
-    if (!is_lost_ || options_.replaced || (!earlier.is_null() && text_of(earlier, "phase") != "inherited"))
+    if (!is_lost_ || !reads_it_ || options_.replaced ||
+        (!earlier.is_null() && text_of(earlier, "phase") != "inherited"))
       return false;
+    const auto target = RestoreTarget::open(to_, false);
+    if (!target) return false;
     std::int64_t lead = 0;
     for (const auto& entry : backup.files) {
-      std::error_code ignored;
-      if (!core::json_flag(entry, "deleted"))
-        lead += std::filesystem::exists(to_ + '/' + restored_file(entry).path, ignored) ? 1 : -1;
+      const auto file = restored_file(entry);
+      if (core::json_flag(entry, "deleted") || file.path.ends_with('/')) continue;
+      const auto found = target->look_at(file.path);
+      lead += found && found->modified_ns == file.modified_ns ? 1 : -1;
     }
     return lead > 0;
   }

@@ -198,11 +198,8 @@ class FileRestore {
       return;
     }
     auto done = restore_file(item, entry.as_object().if_contains("unavailable"));
-    if (!done && done.error().code == core::Errc::kConflict && options_.keeps_newer &&
-        target_.has_newer(item.file)) {
-      ++newer_;
+    if (!done && done.error().code == core::Errc::kConflict && options_.keeps_newer && leave_to_scan(item))
       return;
-    }
     if (!done || may_be_link) {
       const std::scoped_lock lock(mutex_);
       if (done) by_inode_[inode_key(entry)] = item.file.path;
@@ -227,6 +224,21 @@ class FileRestore {
     if (core::json_flag(entry, "unlisted")) ++unlisted_;
     if (const auto* outdated = entry.as_object().if_contains("outdated"))
       note_problem(item, {core::Errc::kNotFound, core::message_in(*outdated)});
+  }
+
+  /// For a file that differs from its backup. False if it is an older copy.
+  bool leave_to_scan(const RestoreItem& item) {
+    const auto found = target_.look_at(item.file.path);
+    if (!found || found->modified_ns < item.file.modified_ns) return false;
+    const bool is_unmarked = found->size == item.file.size && found->modified_ns == item.file.modified_ns;
+    if (is_unmarked || found->size * 10 < item.file.size * 9) {
+      note_problem(item, {core::Errc::kConflict,
+                          tr("It differs from its backup and may be damaged. After the scan, “kadenza folder "
+                             "status” tells, and “kadenza folder repair” writes the good version back.")});
+    } else {
+      ++newer_;
+    }
+    return true;
   }
 
   void restore_other_rip(const RestoreItem& item, const RestoreItem& rip) {

@@ -286,10 +286,15 @@ bool RestoreTarget::link(const std::string& existing, const std::string& path) c
   return true;
 }
 
-bool RestoreTarget::has_newer(const RestoredFile& file) const {
+std::optional<RestoredFile> RestoreTarget::look_at(const std::string& path) const {
   struct stat status {};
-  return stays_inside(file.path) && ::fstatat(root_.get(), file.path.c_str(), &status, 0) == 0 &&
-         S_ISREG(status.st_mode) && status.st_mtim.tv_sec >= file.modified_ns / 1'000'000'000;
+  if (!stays_inside(path) || ::fstatat(root_.get(), path.c_str(), &status, 0) != 0 ||
+      !S_ISREG(status.st_mode))
+    return std::nullopt;
+  return RestoredFile{path,
+                      static_cast<std::uint64_t>(status.st_size),
+                      {},
+                      std::int64_t{status.st_mtim.tv_sec} * 1'000'000'000 + status.st_mtim.tv_nsec};
 }
 
 }  // namespace kadenza::interface

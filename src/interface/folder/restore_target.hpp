@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -49,8 +50,8 @@ class RestoreTarget {
   core::Result<std::string> repair(const RestoredFile& file, const Source& source) const;
   /// Gives a file of the target another name. False if that is not possible, as on FAT.
   bool link(const std::string& existing, const std::string& path) const;
-  /// Whether a file at that path has at least this one's modification time.
-  bool has_newer(const RestoredFile& file) const;
+  /// Of the regular file at that path, if there is one. The hash is not read.
+  std::optional<RestoredFile> look_at(const std::string& path) const;
   /// `path` ends with a slash.
   core::Result<void> make_directory(const std::string& path) const;
 

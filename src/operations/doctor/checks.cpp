@@ -379,7 +379,9 @@ void check_replication(const NodeFacts& facts, Check check) {
         {ProblemKind::kFilesDamaged, "stored", facts.audio_folder.string()});
     corrupt.delay = std::chrono::hours(1);  // repair mostly needs seconds
   }
-  if (facts.last_corruption != core::WallTime() && facts.now - facts.last_corruption < std::chrono::days(3)) {
+  // On a lone node a corrupt copy is a lost song, which is told as such.
+  if (cluster.storing_members > 1 && facts.last_corruption != core::WallTime() &&
+      facts.now - facts.last_corruption < std::chrono::days(3)) {
     check.warn(core::message("corrupt_copies_found",
                              "This node has found corrupt copies on its disk in the last three days. It "
                              "checks the others, and repairs "

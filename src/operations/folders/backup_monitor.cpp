@@ -26,12 +26,15 @@ constexpr int kGaugesShare = 100;
 
 /// Longer than any daily schedule makes a file wait.
 constexpr auto kWaitingTimeMax = std::chrono::days(2);
+/// For a backup that can continue after a pause or a holiday.
+constexpr auto kResumingTime = std::chrono::minutes(5);
 
 /// Makes a backup stuck that has not advanced for days, although nothing seems to be in its way now.
-void judge_waiting(ExaminedFolder& folder, core::WallTime since, core::WallTime now) {
+void judge_waiting(ExaminedFolder& folder, core::WallTime since, core::WallTime now, bool may_send) {
   if (since == core::WallTime() || now - since < kWaitingTimeMax || !folder.coverage ||
       !folder.verdict.copying)
     return;
+  if (may_send && folder.coverage->unchanged_for < kResumingTime) return;
   folder.overdue_since = since + kWaitingTimeMax;
   folder.verdict.state = Verdict::State::kStuck;
   folder.verdict.copying = false;
@@ -61,6 +64,10 @@ core::Task<ExaminedFolder> BackupMonitor::examine(std::shared_ptr<services::fold
   const auto began = service_.context().clock.now();
   ExaminedFolder examined;
   examined.progress = folder->progress();  // first, since a scan that ends meanwhile may not be counted
+  if (service_.select(examined.progress.settings.id)) {
+    const auto& days = tests_.record(examined.progress.settings.id).days_counted;
+    if (!days.empty()) folder->state().told_through = days.front();
+  }
   examined.coverage = co_await folder->coverage(false);
   const auto& progress = examined.progress;
   const std::string& id = progress.settings.id;
@@ -74,7 +81,8 @@ core::Task<ExaminedFolder> BackupMonitor::examine(std::shared_ptr<services::fold
   };
   if (examined.coverage)
     tests_.note(id, *examined.coverage, is_idle(progress) && is_idle(folder->progress()));
-  judge_waiting(examined, tests_.record(id).waiting_since, service_.context().clock.wall_now());
+  judge_waiting(examined, tests_.record(id).waiting_since, service_.context().clock.wall_now(),
+                options_.uplink == nullptr || !options_.uplink->state().is_stopped());
   if (const auto& failure = tests_.record(id).failure; !failure.empty())
     examined.verdict.causes.push_back({"restore_test", failed_restore_test(id, failure)});
   note_gauges(examined, began);
@@ -142,8 +150,7 @@ core::Task<FolderFacts> BackupMonitor::check() {
           0;
       // Copies on an offline node are not counted, so its return would look like progress.
       if (std::ranges::all_of(coverage->nodes, &core::NodeHealth::counted) || examined.verdict.copying) {
-        const auto copied =
-            coverage->counts[static_cast<std::size_t>(services::folders::Coverage::kExact)].bytes;
+        const auto copied = coverage->copied_bytes;
         past.has_advanced = copied > std::exchange(monitored.copied_bytes, copied).value_or(copied);
       }
     }

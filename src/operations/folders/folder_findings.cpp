@@ -77,7 +77,7 @@ class FolderFindings {
       finding.topic = topic(ProblemKind::kFilesVanished);
       finding.amount = vanished.files;
       if (vanished.without_backup > 0) finding.risk = without_backup();
-      if (vanished.without_backup < vanished.files)
+      if (vanished.without_backup < vanished.files && !vanished.by_album)
         finding.command = "folder restore " + place_argument(folder_.progress.settings, vanished.directory);
     } else if (notice.kind == "tags_removed") {
       finding.topic = topic(ProblemKind::kTagsRemoved);

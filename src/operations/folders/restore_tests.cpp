@@ -41,6 +41,8 @@ BackupRecord backup_record_from(const boost::json::value& entry) {
   record.failed = time_member(entry, "failed_ms");
   record.waiting_since = time_member(entry, "waiting_since_ms");
   record.copied_bytes = core::json_number(entry, "copied_bytes");
+  for (const auto& day : core::json_items(entry, "days_counted"))
+    record.days_counted.push_back(time_member(day, "at_ms"));
   if (core::json_member(entry, "unchecked_from_base32").is_string())
     record.unchecked_from = path_from_base32(core::json_text(entry, "unchecked_from_base32")).value_or("");
   record.failure = core::message_in(core::json_member(entry, "failure"));
@@ -60,6 +62,9 @@ boost::json::object backup_record_json(const BackupRecord& record) {
   if (!record.failure.empty()) entry["failure"] = core::with_message({}, record.failure);
   entry["waiting_since_ms"] = record.waiting_since.time_since_epoch().count();
   entry["copied_bytes"] = record.copied_bytes;
+  auto& days = entry["days_counted"].emplace_array();
+  for (const core::WallTime day : record.days_counted)
+    days.emplace_back(boost::json::object{{"at_ms", day.time_since_epoch().count()}});
   if (record.unchecked_from) entry["unchecked_from_base32"] = path_in_base32(*record.unchecked_from);
   auto& paths = entry["failed_paths_base32"].emplace_array();
   for (const std::string& path : record.failed_paths) paths.emplace_back(path_in_base32(path));
@@ -80,7 +85,7 @@ void note_waiting(BackupRecord& record, const services::folders::FolderCoverage&
   const auto counted = std::ranges::count(coverage.nodes, true, &core::NodeHealth::counted);
   if (coverage.nodes.empty()) record.waiting_since = {};
   if (counted == 0 || !core::is_plausible(now)) return;
-  const auto copied = coverage.counts[static_cast<std::size_t>(services::folders::Coverage::kExact)].bytes;
+  const auto copied = coverage.copied_bytes;
   if (coverage.files_left + coverage.retried == 0) {
     record.waiting_since = {};
   } else if (copied > record.copied_bytes || record.waiting_since > now) {
@@ -92,6 +97,16 @@ void note_waiting(BackupRecord& record, const services::folders::FolderCoverage&
     record.waiting_since = has_new_files ? std::min(now, coverage.last_change) : now;
   }
   if (counted == std::ssize(coverage.nodes) || copied > record.copied_bytes) record.copied_bytes = copied;
+}
+
+void note_day_counted(BackupRecord& record, core::WallTime now) {
+  constexpr std::size_t kDaysKept = 3;
+  auto& days = record.days_counted;
+  if (!core::is_plausible(now) ||
+      (!days.empty() && std::chrono::abs(now - days.back()) < std::chrono::hours(20)))
+    return;
+  days.push_back(now);
+  if (days.size() > kDaysKept) days.erase(days.begin());
 }
 
 }  // namespace
@@ -171,6 +186,7 @@ void RestoreTests::note(const std::string& id, const services::folders::FolderCo
     clear_failure(record);  // it was about another backup
   }
   note_waiting(record, coverage, service_.context().clock.wall_now());
+  note_day_counted(record, service_.context().clock.wall_now());
   if (coverage.backup_possible && is_idle && coverage.files_left == 0 && coverage.list_backed_up) {
     record.complete_through = std::min(coverage.last_change, service_.context().clock.wall_now());
     record.complete_with = std::move(members);

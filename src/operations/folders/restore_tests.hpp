@@ -30,6 +30,7 @@ struct BackupRecord {
   std::optional<std::string> unchecked_from;  ///< as in RestoreTestResult
   core::WallTime waiting_since{};  ///< files have lacked a copy, without progress; zero if none does
   std::uint64_t copied_bytes = 0;  ///< at the last count
+  std::vector<core::WallTime> days_counted;  ///< the last few days with a count, the oldest first
 
   /// RestoreTest of docs/openapi.yaml.
   boost::json::object test_json() const;

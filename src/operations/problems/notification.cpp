@@ -94,7 +94,14 @@ std::vector<core::Message> take_ended(std::span<const Problem> problems, SentPro
     }
     if (one.ended == core::WallTime()) one.ended = now;
     one.is_resolved = !one.has_returned || std::chrono::abs(now - one.ended) >= kQuietAfterReturn;
-    if (one.is_resolved) ended.push_back(one.title);
+    if (!one.is_resolved) continue;
+    // That alert also ends with time.
+    ended.push_back(
+        id.starts_with(kind_name(ProblemKind::kFilesVanished))
+            ? core::message("notify_vanished_ended",
+                            "{}. Any that you have not restored are still missing from the folder.",
+                            one.title)
+            : one.title);
   }
   return ended;
 }

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -66,8 +67,31 @@ bool is_read_error(const std::optional<Damage>& damage) {
   return damage && damage->hash == core::Digest{};
 }
 
+/// Whether the embedded picture is the earlier one with a flipped bit or blank sectors: it has the same
+/// length, and all bytes that differ have one value. No other picture does.
+Task<bool> has_corrupt_cover(const Context& context, const core::FileIdentity& good,
+                             library::ReferencedFile& opened) {
+  if (good.tags.has(core::kCoverField, "")) co_return false;
+  const auto examined = co_await examine_audio(context, opened);
+  if (!examined || !examined->cover) co_return false;
+  const auto& hash = examined->record.song.cover;
+  if (hash && good.tags.has(core::kCoverField, hash->text())) co_return false;
+  const auto earlier = co_await context.library.cover(good.song, 0, context.deadline());
+  const auto& bytes = examined->cover->bytes;
+  if (!earlier || earlier->bytes.size() != bytes.size()) co_return false;
+  std::set<std::uint8_t> values;
+  for (std::size_t i = 0; i < bytes.size() && values.size() < 2; ++i) {
+    if (bytes[i] != earlier->bytes[i]) values.insert(bytes[i]);
+  }
+  co_return values.size() == 1;
+}
+
 /// Whether a change outside the audio stream looks like corruption rather than a retag.
-Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, const SeenFile& file) {
+Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, const SeenFile& file,
+                           library::ReferencedFile& opened) {
+  if (!have_same_size_and_time(good.stamp, file.stamp)) co_return false;
+  const bool in_cover = co_await has_corrupt_cover(folder.context, good.songs.front(), opened);
+  if (in_cover) co_return true;
   if (good.stamp != file.stamp) co_return false;
   auto has_change_times = [&] {
     const auto disk = core::file_system_of(folder.absolute(file.path));
@@ -374,7 +398,7 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
     if (!compared) checked.media_error = compared.error();
     kind = compared.value_or(Kind());
     if (compared && !kind) {
-      const bool is_rotten = co_await has_rotten_tags(folder, *good, file);
+      const bool is_rotten = co_await has_rotten_tags(folder, *good, file, *checked.opened);
       if (is_rotten) kind = Damage::Kind::kSameTime;
     }
   } else if (!plain_files_.contains(hash) && !streams_.contains(checked.audio.packets)) {

@@ -17,8 +17,9 @@
 ///
 /// A song's file is *suspect* if it no longer parses, or if its audio changed and it now fails to decode, is
 /// shorter, or kept its size and modification time. Taggers can keep size and time, so a change outside the
-/// audio is suspect only if it also left the change time alone, which no program can. Any other file is
-/// suspect if its bytes changed under the same size and time, or if it was cut short or scrambled.
+/// audio is suspect only if it also left the change time alone, which no program can, or if it looks like a
+/// bad bit or sector in the cover. Any other file is suspect if its bytes changed under the same size and
+/// time, or if it was cut short or scrambled.
 ///
 /// The entry then goes on describing the good version, and KnownFile::suspect the file on disk; the
 /// folder holds both. That ends when the good audio is back, when the owner accepts the change, or when it

@@ -178,7 +178,7 @@ class Erasure {
   bool is_target(std::string_view key) const { return is_within(path_of_key(key), scope_); }
 
   Result<void> check_ownership() const {
-    const Owners owners(context_);
+    const FileOwners owners(context_, folder_.list);
     for (const auto& [key, file] : folder_.list->known().files()) {
       if (const auto owner = is_target(key) ? owners.other_owner(file) : std::nullopt)
         return core::fail(core::Errc::kConflict, owners.files_stay(*owner));

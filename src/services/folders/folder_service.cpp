@@ -458,9 +458,13 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
     KADENZA_CO_TRY_VOID(co_await note_former_reader(context_, *former.list, former.listed));
     if (folders_.contains(settings.path)) KADENZA_CO_TRY_VOID(co_await give_way(settings.path));
     KADENZA_CO_TRY_VOID(co_await restores_->note_takeover(settings, request.for_restore));
-    foreign_.reset();
   }
 
+  if (!request.id.empty()) {
+    KADENZA_CO_TRY(const auto taken, co_await find(settings.id, false));
+    foreign_.reset();
+    KADENZA_CO_TRY_VOID(co_await reclaim_files(context_, *taken.list));
+  }
   // A scan would not do it while the folder is offline.
   if (request.browsable)
     KADENZA_CO_TRY_VOID(co_await set_browsable(context_, settings.id, *request.browsable));
@@ -652,11 +656,12 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
 }
 
 Task<Result<void>> FolderService::forget_folder(FoundFolder found) {
-  const Owners owners(context_);
+  const FileOwners owners(context_, *found.list);
   const bool is_foreign = !owners.is_own(found.listed);
   const bool is_own = !is_foreign && has_read(found.listed.id);
   if (!owners.allows(library::FolderAction::kForget, found.listed))
     KADENZA_CO_TRY_VOID(co_await note_forgotten(context_, found.listed.id));
+  if (!is_foreign) KADENZA_CO_TRY_VOID(co_await return_files(context_, *found.list));
   KADENZA_CO_TRY(auto former, co_await release_folder(context_, *found.list, found.listed, is_own));
   if (!owners.allows(library::FolderAction::kForget, found.listed))
     former.reset();  // its node lists it again
@@ -688,7 +693,7 @@ Task<Result<void>> FolderService::forget_folder(FoundFolder found) {
 
 Task<Result<core::LossPreview>> FolderService::preview_forgetting(std::string selector) {
   KADENZA_CO_TRY(const auto found, co_await find(selector, true));
-  const Owners owners(context_);
+  const FileOwners owners(context_, *found.list);
   GivenUp given_up;
   given_up.on_disk = found.local && !found.local->progress().problem;
   for (const auto& [key, file] : (*found.list)->known().files()) {

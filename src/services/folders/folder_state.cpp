@@ -7,6 +7,7 @@
 
 #include "services/folders/coverage.hpp"
 #include "services/folders/owners.hpp"
+#include "services/folders/takeover.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -39,6 +40,13 @@ Task<Result<void>> SharedFileList::load() {
   if (is_fresh()) co_return Result<void>();
   const auto loaded = co_await list_.load(context_.deadline());
   if (!loaded && !complete_) co_return std::unexpected(loaded.error());
+  const auto is_foreign = [own = reader_key(context_.self)](const auto& entry) {
+    return entry.second.reader != 0 && entry.second.reader != own;
+  };
+  if (loaded && std::ranges::any_of(list_.known().files(), is_foreign)) {
+    KADENZA_CO_TRY(auto names, co_await read_reader_names(context_, list_.id()));
+    reader_names_.merge(names);
+  }
   complete_ = complete_ || *loaded;
   const auto now = context_.clock.now();
   fresh_until_ = now + std::clamp(now - created_, kListFreshMin, kListFreshMax);

@@ -87,6 +87,8 @@ class SharedFileList {
   void put(const std::string& path, rules::ingest::KnownFile file, core::WallTime now);
   void erase(const std::string& path, core::WallTime now);
   const std::vector<file_lists::Version>& unsaved_versions() const { return versions_; }
+  /// By KnownFile::reader, the nodes that took part in takeovers. Loaded if an entry is another node's.
+  const std::map<std::uint64_t, std::string>& reader_names() const { return reader_names_; }
 
  private:
   core::Task<core::Result<void>> save_dependencies();
@@ -95,6 +97,7 @@ class SharedFileList {
   const Context& context_;
   file_lists::FileList list_;
   std::vector<file_lists::Version> versions_;  ///< not saved yet
+  std::map<std::uint64_t, std::string> reader_names_;
   const core::Instant created_ = context_.clock.now();
   core::Instant fresh_until_{};
   core::Semaphore busy_{1};
@@ -139,6 +142,8 @@ struct FolderState {
   std::map<std::string, core::SongId> changed_while_removed;  ///< the paths with KnownFile::applied
   std::map<std::string, std::uint64_t, std::less<>> ignored;  ///< as Walk::ignored, for the whole folder
   std::string disk;                                           ///< as in Walk
+  /// The owner has had time to hear of the deletions before this. Later ones never get too old for an alarm.
+  core::WallTime told_through = core::WallTime::max();
   std::atomic<bool> stopping = false;
 };
 

@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <chrono>
 #include <deque>
+#include <filesystem>
 #include <functional>
 #include <map>
 #include <set>
 #include <span>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "core/blocking.hpp"
@@ -18,6 +20,9 @@
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/damage.hpp"
 #include "services/folders/disc_images.hpp"
+#include "services/folders/hung_paths.hpp"
+#include "services/folders/owners.hpp"
+#include "services/folders/vanished/moves.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -43,6 +48,7 @@ struct CoverageCounter::Listing {
   std::deque<Entry> entries;
   std::map<std::string, std::vector<library::FileSong>> originals;  ///< by path
   std::set<std::uint64_t> original_contents;
+  PathSet inherited;  ///< the paths whose originals another member had, or that are no audio
   bool complete = true, has_holds = false;
   core::Instant read_at{};
   core::WallTime last_change{};
@@ -69,53 +75,147 @@ std::uint64_t content_key(const KnownFile& file) {
                                           : held_file(file).value_or(library::FileSong()).audio);
 }
 
-/// Fills in what needs the whole list. `without_backup` are deleted paths.
-void judge_changes(const FolderState& folder, const CoverageCounter::Listing& listing,
-                   const PathSet& without_backup, FolderCoverage& coverage) {
-  PathSet ignored;
+bool is_deleted_entry(const StatusEntry& entry) {
+  return entry.whole && entry.whole->second.deleted;
+}
+
+void name_ignored(const FolderState& folder, FolderCoverage& coverage) {
   for (const auto& [path, files] : folder.ignored) {
-    ignored.insert(path);
     coverage.ignored.count += files;
     if (files > 0 && coverage.ignored.files.size() < FolderCoverage::kNamedMax)
       coverage.ignored.files.push_back({.path = path.empty() ? "." : path});
   }
-  if (coverage.deleted.count + coverage.changed.count == 0) return;
-  std::vector<std::uint64_t> contents, albums;
+}
+
+void judge_originals(const CoverageCounter::Listing& listing, FolderCoverage& coverage) {
   std::map<std::size_t, const StatusEntry*> changed;
   for (const auto& original : listing.originals)
     changed.try_emplace(std::hash<std::string>()(original.first));
-  const auto is_deleted = [](const StatusEntry& entry) { return entry.whole && entry.whole->second.deleted; };
   for (const StatusEntry& entry : listing.entries) {
     if (const auto found = changed.find(entry.path_hash); found != changed.end()) found->second = &entry;
-    if (is_deleted(entry)) continue;
-    if (!entry.whole || !is_corrupt(entry.whole->second)) contents.push_back(entry.content);
-    albums.push_back(entry.album_hash);
   }
   for (const auto& original : listing.originals) {
     const StatusEntry* now = changed.at(std::hash<std::string>()(original.first));
-    if (now != nullptr && is_deleted(*now)) continue;
-    const bool is_stripped = now != nullptr && now->untagged &&
-                             (!now->has_songs || listing.original_contents.contains(now->content));
-    auto& named = is_stripped ? coverage.stripped : coverage.altered;
+    if (now != nullptr && is_deleted_entry(*now)) continue;
+    const bool same_audio =
+        now != nullptr && (!now->has_songs || listing.original_contents.contains(now->content));
+    if (same_audio && listing.inherited.contains(original.first)) continue;
+    auto& named = same_audio && now->untagged ? coverage.stripped : coverage.altered;
     if (named.count++ < FolderCoverage::kNamedMax) named.files.push_back({.path = original.first});
   }
-  std::ranges::sort(contents);
-  std::ranges::sort(albums);
+}
+
+/// The deleted entries whose files are still on the disk, but ignored or excluded. If the disk does not
+/// answer, all that may be.
+Task<PathSet> merely_ignored(const FolderState& folder, const CoverageCounter::Listing& listing) {
+  PathSet ignored, paths;
+  for (const auto& entry : folder.ignored) ignored.insert(entry.first);
+  for (const StatusEntry& entry : listing.entries) {
+    if (is_deleted_entry(entry) && is_within(entry.whole->first, ignored)) paths.insert(entry.whole->first);
+  }
+  if (paths.empty()) co_return paths;
+  auto existing = [root = std::filesystem::path(folder.settings.path), paths] {
+    PathSet found;
+    std::error_code error;
+    if (std::filesystem::is_empty(root, error) || error) return paths;
+    for (const std::string& path : paths) {
+      if (std::filesystem::exists(root / path, error) || error) found.insert(path);
+    }
+    return found;
+  };
+  // Under a name of its own, so that a long list does not make scans take the folder for hung.
+  auto look = [&] { return unless_hung(folder.settings.path + "/.", kMountTimeout, existing); };
+  const auto found = co_await core::run_on(folder.context.blocking, std::move(look));
+  co_return found.value_or(paths);
+}
+
+/// The deleted entries whose content has moved to another folder of this node.
+Task<PathSet> moved_to_other_folders(const FolderState& folder, const CoverageCounter::Listing& listing) {
+  const Context& context = folder.context;
+  std::multimap<std::uint64_t, const StatusEntry*> deleted;
+  for (const StatusEntry& entry : listing.entries) {
+    if (is_deleted_entry(entry)) deleted.emplace(entry.content, &entry);
+  }
+  PathSet moved;
+  const file_lists::FileVisitor note = [&](const std::string&, const KnownFile& file) {
+    if (file.deleted || is_corrupt(file)) return;
+    for (auto [at, end] = deleted.equal_range(content_key(file)); at != end; ++at) {
+      if (arrived_in_place_of(file, at->second->whole->second)) moved.insert(at->second->whole->first);
+    }
+  };
+  const auto ids = context.deferred_files->own_folders();
+  for (const std::string& id : ids) {
+    if (id != folder.settings.id)
+      (void)co_await file_lists::visit_files(context.documents, id, note, context.deadline());
+  }
+  co_return moved;
+}
+
+/// What a count has learnt about the copies of single entries.
+struct EntryCopies {
+  std::vector<const StatusEntry*> backed_up;  ///< present files
+  PathSet without_backup;                     ///< deleted ones
+};
+
+std::vector<DeletedFile> deleted_files_of(const CoverageCounter::Listing& listing,
+                                          const EntryCopies& copies) {
+  std::vector<std::uint64_t> contents, albums, backed_up;
+  for (const StatusEntry& entry : listing.entries) {
+    if (is_deleted_entry(entry)) continue;
+    if (!entry.whole || !is_corrupt(entry.whole->second)) contents.push_back(entry.content);
+    albums.push_back(entry.album_hash);
+  }
+  for (const StatusEntry* entry : copies.backed_up) {
+    if (entry->whole && is_corrupt(entry->whole->second)) continue;
+    backed_up.push_back(entry->content);
+    if (entry->held) backed_up.push_back(DeferredFiles::key_of({entry->held->id.bytes}));
+  }
+  for (auto* keys : {&contents, &albums, &backed_up}) std::ranges::sort(*keys);
   std::vector<DeletedFile> deleted;
   for (const StatusEntry& entry : listing.entries) {
-    if (!is_deleted(entry)) continue;
+    if (!is_deleted_entry(entry)) continue;
     const auto& [path, file] = *entry.whole;
-    deleted.push_back({.path = path,
-                       .size = file.stamp.size,
-                       .time = file.until,
-                       .is_audio = is_recording(path, file),
-                       .is_explained = file.is_replaced() || is_within(path, ignored) ||
-                                       std::ranges::binary_search(contents, entry.content),
-                       .album_remains = std::ranges::binary_search(albums, entry.album_hash),
-                       .has_backup = !without_backup.contains(path)});
+    const auto stand_in =
+        file.is_replaced() ? DeferredFiles::key_of({file.replaced_by.bytes}) : entry.content;
+    deleted.push_back(
+        {.path = path,
+         .size = file.stamp.size,
+         .time = file.until,
+         .is_audio = is_recording(path, file),
+         .is_explained = file.is_replaced() || std::ranges::binary_search(contents, entry.content),
+         .album_remains = std::ranges::binary_search(albums, entry.album_hash),
+         .has_backup = !copies.without_backup.contains(path),
+         .is_spare = std::ranges::binary_search(backed_up, stand_in),
+         .songs = std::max<std::uint64_t>(file.songs.size(), 1)});
   }
-  coverage.vanished = find_vanished(deleted, listing.entries.size(), folder.context.clock.wall_now());
+  return deleted;
+}
+
+Task<void> judge_deletions(const FolderState& folder, const CoverageCounter::Listing& listing,
+                           const EntryCopies& copies, FolderCoverage& coverage) {
+  auto deleted = deleted_files_of(listing, copies);
   if (!coverage.fits()) coverage.prunable = find_prunable(deleted);
+  const auto now = folder.context.clock.wall_now();
+  if (find_vanished(deleted, listing.entries.size(), now, folder.told_through).files == 0) co_return;
+  // These cost more, so they wait until there would be an alarm.
+  const auto ignored = co_await merely_ignored(folder, listing);
+  const auto moved = co_await moved_to_other_folders(folder, listing);
+  for (DeletedFile& file : deleted)
+    file.is_explained = file.is_explained || ignored.contains(file.path) || moved.contains(file.path);
+  coverage.vanished = find_vanished(deleted, listing.entries.size(), now, folder.told_through);
+}
+
+std::uint64_t distinct_bytes(const std::vector<const StatusEntry*>& entries) {
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> files;
+  files.reserve(entries.size());
+  for (const StatusEntry* entry : entries)
+    files.emplace_back(entry->held ? DeferredFiles::key_of(entry->held->audio) : entry->content,
+                       entry->stamp.size);
+  std::ranges::sort(files);
+  files.erase(std::ranges::unique(files).begin(), files.end());
+  std::uint64_t bytes = 0;
+  for (const auto& file : files) bytes += file.second;
+  return bytes;
 }
 
 std::string node_on_same_disk(const FolderState& folder, const library::Backup& backup) {
@@ -231,6 +331,7 @@ class CoverageTally {
 
     file.state = state_of(known, songs, held, is_empty);
     if (!known.deleted) note_copies(entry, file, songs, held);
+    if (file.state.coverage == Coverage::kExact) copies_.backed_up.push_back(&entry);
     if (file.state.coverage == Coverage::kExact && !listed_elsewhere) {
       file.state = {
           backup_.complete ? Coverage::kPending : Coverage::kUnknown,
@@ -250,7 +351,7 @@ class CoverageTally {
     if (file.suspect) name(result_.suspect, file);
     file.deleted = known.deleted;
     if (file.deleted) deletions_.emplace_back(known.until, &path);
-    if (file.state.coverage == Coverage::kMissing) without_backup_.insert(path);
+    if (file.state.coverage == Coverage::kMissing) copies_.without_backup.insert(path);
     file.replaced = known.is_replaced();
     if (file.replaced) {
       ++result_.replaced;
@@ -260,7 +361,7 @@ class CoverageTally {
     count(std::move(file));
   }
 
-  const PathSet& without_backup() const { return without_backup_; }
+  const EntryCopies& copies() const { return copies_; }
 
   FolderCoverage finish() {
     for (const auto& [hash, file] : seen_) {
@@ -336,7 +437,7 @@ class CoverageTally {
   std::map<std::size_t, SeenFile> seen_;                 ///< those that no entry has accounted for
   std::map<std::string, FolderCoverage::File> changed_;  ///< likewise
   std::vector<Deletion> deletions_;
-  PathSet without_backup_;
+  EntryCopies copies_;
   const bool with_files_;
   std::size_t next_song_ = 0, next_file_ = 0;
   FolderCoverage result_;
@@ -366,10 +467,13 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
   const auto listing = std::make_shared<Listing>();
   listing->has_holds = context.referenced_songs.has_holds();
   listing->read_at = context.clock.now();
+  const FileOwners owners(context, list);
   const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
     if (const auto held = held_file(file); held && is_original(path)) {
       listing->originals[std::string(path_of_key(path))].push_back(*held);
       listing->original_contents.insert(content_key(file));
+      if (owners.other_owner(file) || !is_recording(path_of_key(path), file))
+        listing->inherited.emplace(path_of_key(path));
     }
     if (is_displaced(path) || path.ends_with('/')) return;
     listing->last_change = std::max(listing->last_change, listed_at(file));
@@ -460,7 +564,10 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files, bool scanni
   coverage.backup_possible = backup.copies_wanted > 0;
   coverage.same_disk = node_on_same_disk(folder_, backup);
   coverage.nodes = std::move(backup.nodes);
-  judge_changes(folder_, *listing, tally.without_backup(), coverage);
+  coverage.copied_bytes = distinct_bytes(tally.copies().backed_up);
+  name_ignored(folder_, coverage);
+  judge_originals(*listing, coverage);
+  if (coverage.deleted.count > 0) co_await judge_deletions(folder_, *listing, tally.copies(), coverage);
   coverage.events = co_await read_events(context, folder_.settings);
   note_progress(coverage, added);
   co_return coverage;

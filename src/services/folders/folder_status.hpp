@@ -71,6 +71,7 @@ struct FolderCoverage {
   std::uint64_t files_left = 0, bytes_left = 0, largest_left = 0;  ///< to copy to another node
   std::uint64_t retried = 0, postponed = 0;                        ///< files that a later scan will list
   std::uint64_t bytes_needed = 0;                                  ///< for one whole backup
+  std::uint64_t copied_bytes = 0;  ///< of the backed-up files, without duplicates
   std::uint64_t bytes_per_second = 0, duplicate_bytes = 0;
   core::Duration unchanged_for{};  ///< how long the same work has been left
   std::vector<File> files;         ///< sorted by path, if asked for

@@ -7,6 +7,7 @@
 
 #include "services/file_lists/file_lists.hpp"
 #include "services/folders/context.hpp"
+#include "services/folders/folder_state.hpp"
 #include "services/library/holds/ownership.hpp"
 
 namespace kadenza::services::folders {
@@ -16,7 +17,7 @@ inline std::uint64_t reader_key(const std::optional<core::NodeId>& node) {
   return node ? DeferredFiles::key_of({node->bytes}) : 0;
 }
 
-/// Says whose a folder or a file is, by the cluster's members at the time of its construction. `context`
+/// Says whose a folder is, by the cluster's members at the time of its construction. `context`
 /// outlives it.
 class Owners {
  public:
@@ -40,17 +41,6 @@ class Owners {
     return library::permission(action, node_of(folder)) == library::Permission::kAllowed;
   }
 
-  /// The member that alone may give this file up, unless that is this node. A takeover does not change it.
-  std::optional<core::NodeId> other_owner(const rules::ingest::KnownFile& file) const {
-    for (const auto& member : members_) {
-      if (reader_key(member.first) != file.reader) continue;
-      const auto node = library::relation_to(member.first, context_.self);
-      if (library::permission(library::FolderAction::kGiveUpFiles, node) != library::Permission::kAllowed)
-        return member.first;
-    }
-    return std::nullopt;
-  }
-
   const std::string& name_of(const core::NodeId& member) const { return members_.at(member); }
 
   core::Message files_stay(const core::NodeId& owner) const {
@@ -60,9 +50,40 @@ class Owners {
                          name_of(owner));
   }
 
+ protected:
+  /// The other member that answers for the node with this reader_key(). `name` is that node's, if known.
+  std::optional<core::NodeId> other_member(std::uint64_t reader, const std::string* name) const {
+    std::optional<core::NodeId> found;
+    for (const auto& member : members_) {
+      if (reader_key(member.first) == reader) found = member.first;
+    }
+    if (!found && name != nullptr)
+      found = library::responsible_member(std::nullopt, *name, context_.self, members_);
+    const auto node = library::relation_to(found, context_.self);
+    if (library::permission(library::FolderAction::kGiveUpFiles, node) == library::Permission::kAllowed)
+      return std::nullopt;
+    return found;
+  }
+
  private:
   const Context& context_;
   const library::MemberNames members_;
+};
+
+/// The same for the files of a list, which outlives it too.
+class FileOwners : public Owners {
+ public:
+  FileOwners(const Context& context, const SharedFileList& list) : Owners(context), list_(list) {}
+
+  /// The member that alone may give this file up, unless that is this node. A takeover does not change it,
+  /// and a replaced node's files are its successor's.
+  std::optional<core::NodeId> other_owner(const rules::ingest::KnownFile& file) const {
+    const auto name = list_.reader_names().find(file.reader);
+    return other_member(file.reader, name != list_.reader_names().end() ? &name->second : nullptr);
+  }
+
+ private:
+  const SharedFileList& list_;
 };
 
 }  // namespace kadenza::services::folders

@@ -43,6 +43,27 @@ core::Loss loss_in_list(const rules::ingest::KnownFiles& known, const std::strin
   return is_original(key) ? core::Loss::kEarlierAudio : core::Loss::kReplaced;
 }
 
+/// The files that have replaced those at `keys`, and have no copy on another node yet.
+core::Task<core::Result<PathSet>> uncopied_replacements(const Context& context, SharedFileList& list,
+                                                        const PathSet& keys) {
+  std::vector<std::string> paths;
+  std::vector<library::FileSong> files;
+  for (const auto& [successor, path] : replaced_files(list->known())) {
+    if (!keys.contains(path) || keys.contains(successor)) continue;
+    paths.push_back(successor);
+    files.push_back(held_file(*list->known().find(successor)).value_or(library::FileSong()));
+  }
+  PathSet uncopied;
+  if (files.empty()) co_return uncopied;
+  const std::vector<library::FileSong> no_songs;
+  KADENZA_CO_TRY(const auto backup,
+                 co_await context.referenced_songs.backup(no_songs, list->id(), std::move(files)));
+  for (std::size_t i = 0; i < paths.size() && backup.copies_wanted > 0; ++i) {
+    if (backup.files[i].copies == 0) uncopied.insert(paths[i]);
+  }
+  co_return uncopied;
+}
+
 }  // namespace
 
 void add_to_preview(core::LossPreview& preview, core::Loss loss, std::string_view key,
@@ -55,6 +76,8 @@ void add_to_preview(core::LossPreview& preview, core::Loss loss, std::string_vie
 
 core::Task<core::Result<core::LossPreview>> preview_of(const Context& context, SharedFileList& list,
                                                        GivenUp given_up) {
+  KADENZA_CO_TRY(auto uncopied, co_await uncopied_replacements(context, list, given_up.keys));
+  given_up.lost.merge(uncopied);
   const auto keeps_it = [&](const core::Song& row) {
     const auto hold = core::Hold::of(row);
     if (row.missing) return false;

@@ -9,6 +9,7 @@
 #include "core/amendments.hpp"
 #include "core/holds.hpp"
 #include "core/song_editor.hpp"
+#include "core/trash.hpp"
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -30,6 +31,7 @@ struct DroppedFile {
   std::uint64_t modified_ns = 0;
   library::FileSong held;
   std::optional<core::SongId> successor = {};  ///< the hold of a file with its audio that stays
+  bool is_replaced = false;
 };
 
 /// Releases the holds of the files, recording each one's path and modification time.
@@ -48,6 +50,25 @@ core::Task<core::Result<void>> release_files(const Context& context, std::string
   co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
 }
 
+/// A song that is upgraded keeps its earlier file as an alternate, so pruning that would free nothing. One
+/// that may also have been uploaded stays.
+core::Task<core::Result<void>> remove_replaced_alternates(const Context& context, const PruneRequest& request,
+                                                          const std::vector<DroppedFile>& files) {
+  for (const DroppedFile& file : files) {
+    if (!file.is_replaced) continue;
+    KADENZA_CO_TRY(const auto rows, co_await context.referenced_songs.rows_with(file.held.audio));
+    const auto alternate =
+        std::ranges::find(rows, core::Hold{file.held.id}.id(file.held.audio), &core::Song::id);
+    if (alternate == rows.end() || !core::as_stored(*alternate).source ||
+        alternate->owner != core::owner_key(request.owner))
+      continue;
+    auto removed = co_await context.library.editor()->trash().remove_alternate(
+        file.held.id, file.held.audio, request.owner, context.deadline());
+    if (!removed && removed.error().code != core::Errc::kNotFound) co_return removed;
+  }
+  co_return core::Result<void>();
+}
+
 /// The dropped file may be that one's only backup, which the expiry guard then keeps.
 std::optional<core::SongId> hold_of_retagged_copy(const rules::ingest::KnownFiles& known,
                                                   const rules::ingest::KnownFile& file,
@@ -59,9 +80,10 @@ std::optional<core::SongId> hold_of_retagged_copy(const rules::ingest::KnownFile
 }
 
 /// The keys that the request covers and this node may give up.
-PathSet select_for_prune(const Context& context, const rules::ingest::KnownFiles& known,
-                         const PruneRequest& request, Pruned& pruned) {
-  const Owners owners(context);
+PathSet select_for_prune(const Context& context, SharedFileList& list, const PruneRequest& request,
+                         Pruned& pruned) {
+  const auto& known = list->known();
+  const FileOwners owners(context, list);
   const PathSet scope{request.within};
   PathSet selected;
   std::set<core::NodeId> others;
@@ -154,7 +176,7 @@ core::Task<core::Result<std::optional<core::NodeId>>> release_folder(const Conte
                                                                      SharedFileList& list,
                                                                      file_lists::ListedFolder folder,
                                                                      bool own) {
-  const Owners owners(context);
+  const FileOwners owners(context, list);
   const core::Release release{.cause = core::Release::Cause::kForgotten,
                               .by = own ? folder.owner : "",
                               .host = context.node,
@@ -182,7 +204,7 @@ core::Task<core::Result<std::optional<core::NodeId>>> release_folder(const Conte
 core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
                                             PruneRequest request) {
   Pruned pruned;
-  const PathSet selected = select_for_prune(context, list->known(), request, pruned);
+  const PathSet selected = select_for_prune(context, list, request, pruned);
   const auto is_present = [&](const core::SongId& song) {
     const auto stays = [&](const std::string& key) {
       return !is_displaced(key) &&
@@ -283,7 +305,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     const auto successor = hold_of_retagged_copy(list->known(), *file, request);
     for (const auto& held : holds_of(*file)) {
       if (!is_listed_elsewhere(list->known(), paths[i], held))
-        dropped.push_back({paths[i], file->stamp.modified_ns, held, successor});
+        dropped.push_back({paths[i], file->stamp.modified_ns, held, successor, file->is_replaced()});
     }
     list.erase(paths[i], context.clock.wall_now());
   }
@@ -298,8 +320,11 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
       .by = core::owner_key(request.owner),
       .host = context.node,
       .proof = request.with_copies ? core::Release::Proof::kAccepted : core::Release::Proof::kNone};
-  KADENZA_CO_TRY_VOID(co_await release_files(context, request.folder, std::move(dropped), release, true));
+  KADENZA_CO_TRY_VOID(co_await release_files(context, request.folder, dropped, release, true));
   KADENZA_CO_TRY_VOID(co_await list.save());
+  if (!request.with_copies) co_return pruned;
+  const auto removed = co_await remove_replaced_alternates(context, request, dropped);
+  if (!removed) pruned.warnings.push_back(removed.error().detail);
   co_return pruned;
 }
 

@@ -41,8 +41,9 @@ struct Pruned {
 
 /// Takes deleted files off the list, releases their holds and removes their songs. Without `with_copies`,
 /// only if every node says that it has no copy. A song stays if a present file has it or it plays another
-/// file, and with a copy also if it was uploaded or is not the owner's. Its alternates are never released.
-/// Personal data moves to the songs' successors first; if that fails, nothing is removed.
+/// file, and with a copy also if it was uploaded or is not the owner's. Its alternates stay, except the one
+/// that is a replaced file. Personal data moves to the songs' successors first; if that fails, nothing is
+/// removed.
 core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
                                             PruneRequest request);
 

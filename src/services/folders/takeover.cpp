@@ -2,6 +2,8 @@
 #include "services/folders/takeover.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <functional>
 #include <map>
 #include <sstream>
 #include <string_view>
@@ -12,6 +14,8 @@
 #include "core/holds.hpp"
 #include "core/shell_word.hpp"
 #include "services/file_lists/shards.hpp"
+#include "services/folders/changes/originals.hpp"
+#include "services/folders/coverage.hpp"
 #include "services/folders/owners.hpp"
 #include "services/folders/scan_progress.hpp"
 #include "services/folders/skipped_files.hpp"
@@ -100,6 +104,56 @@ bool is_other_member(const Context& context, const file_lists::ListedFolder& fol
   return Owners(context).node_of(folder) == library::FolderNode::kOtherMember;
 }
 
+/// Among the readers that are still members. An epoch is the time of its takeover.
+struct FolderTenure {
+  bool is_first = false;           ///< this node read it before the others
+  core::WallTime taken{}, lost{};  ///< the last takeovers by this node, and by another
+};
+
+Task<Result<FolderTenure>> read_tenure(const Context& context, std::string id) {
+  KADENZA_CO_TRY(const auto index,
+                 co_await context.documents.read(file_lists::index_name(id), context.deadline()));
+  const Owners owners(context);
+  FolderTenure tenure;
+  bool has_other = false;
+  for (const auto& [epoch, reader] : readers_in(id, index.document)) {
+    if (owners.node_of(reader) == library::FolderNode::kLeft) continue;
+    const bool is_own = owners.is_own(reader);
+    (is_own ? tenure.taken : tenure.lost) = core::WallTime(std::chrono::milliseconds(epoch));
+    has_other = has_other || !is_own;
+    tenure.is_first = tenure.is_first || !has_other;
+  }
+  co_return tenure;
+}
+
+/// The keys of the entries that belong to other members.
+std::vector<std::string> keys_of_others(const FileOwners& owners, const rules::ingest::KnownFiles& known) {
+  std::vector<std::string> keys;
+  for (const auto& [key, file] : known.files()) {
+    if (has_hold(key) && owners.other_owner(file)) keys.push_back(key);
+  }
+  return keys;
+}
+
+void set_reader(SharedFileList& list, const std::string& key, std::uint64_t reader) {
+  auto marked = *list->known().find(key);
+  marked.reader = reader;
+  list->put(key, std::move(marked));
+}
+
+/// Swaps an original with the entry of its path.
+void reinstate_original(SharedFileList& list, const std::string& key) {
+  const std::string path(path_of_key(key));
+  const auto* current = list->known().find(path);
+  if (const auto held = current != nullptr ? held_file(*current) : std::nullopt) {
+    auto displaced = *current;
+    displaced.deleted = true;
+    list->put(original_key(path, core::Hold{held->id, list->id()}.id(held->audio)), std::move(displaced));
+  }
+  list->put(path, *list->known().find(key));
+  list->erase(key);
+}
+
 std::unexpected<core::Error> no_majority() {
   return core::fail(
       core::Errc::kUnavailable,
@@ -127,18 +181,65 @@ file_lists::ListedFolder after_takeovers(file_lists::ListedFolder folder, const 
   return folder;
 }
 
+Task<Result<std::map<std::uint64_t, std::string>>> read_reader_names(const Context& context, std::string id) {
+  KADENZA_CO_TRY(const auto index,
+                 co_await context.documents.read(file_lists::index_name(id), context.deadline()));
+  std::map<std::uint64_t, std::string> names;
+  for (const auto& [epoch, reader] : readers_in(id, index.document)) {
+    if (reader.node_id) names[reader_key(reader.node_id)] = reader.node;
+  }
+  co_return names;
+}
+
 Task<Result<void>> note_former_reader(const Context& context, SharedFileList& list,
                                       file_lists::ListedFolder former) {
   if (!is_other_member(context, former)) co_return Result<void>();
-  former.node_id = Owners(context).member_of(former);
+  const FileOwners owners(context, list);
+  former.node_id = owners.member_of(former);
   for (const auto& [key, file] : list->known().files()) {
-    if (file.reader != 0) continue;
-    auto marked = file;
-    marked.reader = reader_key(former.node_id);
-    list->put(key, std::move(marked));
+    if (file.reader != reader_key(context.self))
+      set_reader(list, key, reader_key(owners.other_owner(file).value_or(*former.node_id)));
   }
   KADENZA_CO_TRY_VOID(co_await list.save());
   co_return co_await record_reader(context, former);
+}
+
+Task<Result<void>> reclaim_files(const Context& context, SharedFileList& list) {
+  const FileOwners owners(context, list);
+  const auto& known = list->known();
+  if (keys_of_others(owners, known).empty()) co_return Result<void>();
+  KADENZA_CO_TRY(const auto tenure, co_await read_tenure(context, list->id()));
+  if (!tenure.is_first) co_return Result<void>();
+  const auto is_own = [&](const std::string& key) { return !owners.other_owner(*known.find(key)); };
+  for (const std::string& key : keys_of_others(owners, known)) {
+    if (known.find(key)->arrival() < tenure.lost ||
+        std::ranges::any_of(originals_of(known, path_of_key(key)), is_own))
+      set_reader(list, key, reader_key(context.self));
+  }
+  co_return co_await list.save();
+}
+
+Task<Result<void>> return_files(const Context& context, SharedFileList& list) {
+  const FileOwners owners(context, list);
+  const auto& known = list->known();
+  if (keys_of_others(owners, known).empty()) co_return Result<void>();
+  KADENZA_CO_TRY(const auto tenure, co_await read_tenure(context, list->id()));
+  auto keys = keys_of_others(owners, known);
+  if (keys.empty()) co_return Result<void>();
+  std::ranges::sort(keys, std::greater(),
+                    [&known](const std::string& key) { return known.find(key)->until; });
+  const auto former = known.find(keys.front())->reader;
+  for (const std::string& key : keys) {
+    const auto *file = known.find(key), *current = known.find(path_of_key(key));
+    const bool was_overwritten_here = is_original(key) && file->until >= tenure.taken;
+    if (was_overwritten_here && (current == nullptr || !owners.other_owner(*current)))
+      reinstate_original(list, key);
+  }
+  for (const auto& [key, file] : known.files()) {
+    if (!tenure.is_first && !is_displaced(key) && file.arrival() < tenure.taken && !owners.other_owner(file))
+      set_reader(list, key, former);
+  }
+  co_return co_await list.save();
 }
 
 Task<Result<void>> hand_back(const Context& context, file_lists::ListedFolder folder, core::NodeId to) {
@@ -146,7 +247,7 @@ Task<Result<void>> hand_back(const Context& context, file_lists::ListedFolder fo
                  co_await context.documents.read(file_lists::index_name(folder.id), context.deadline()));
   const auto epoch = after_takeovers(folder, index.document).epoch + 1;
   for (const auto& reader : readers_in(folder.id, index.document)) {
-    if (reader.second.node_id == to) folder = reader.second;
+    if (Owners(context).member_of(reader.second) == to) folder = reader.second;
   }
   folder.node = context.members()[to];
   folder.node_id = to;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,10 +26,22 @@ core::Error takeover_error(const Context& context, const FolderSettings& own,
 /// Applies the takeovers that the index of the folder's list records. Pure.
 file_lists::ListedFolder after_takeovers(file_lists::ListedFolder folder, const listeners::Document& index);
 
+/// For SharedFileList::reader_names().
+core::Task<core::Result<std::map<std::uint64_t, std::string>>> read_reader_names(const Context& context,
+                                                                                 std::string id);
+
 /// Call it before taking a folder over. If `former` is another member, this records it, also as the reader of
-/// the entries that name none.
+/// the entries that name no member.
 core::Task<core::Result<void>> note_former_reader(const Context& context, SharedFileList& list,
                                                   file_lists::ListedFolder former);
+
+/// Call it when a folder is taken back. If this node is the first of the members that have read it, what was
+/// there before the takeover is its own again.
+core::Task<core::Result<void>> reclaim_files(const Context& context, SharedFileList& list);
+
+/// Call it before this node forgets a folder. If that will go back to a former reader, its overwritten files
+/// get their paths again, and the files that both had stay in its backup.
+core::Task<core::Result<void>> return_files(const Context& context, SharedFileList& list);
 
 /// Lists the folder for a former reader, which reads it again only when its operator says so.
 core::Task<core::Result<void>> hand_back(const Context& context, file_lists::ListedFolder folder,

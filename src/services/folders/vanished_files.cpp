@@ -53,6 +53,7 @@ Task<Result<void>> apply_move(ScanProgress& scan, Move move, PathSet& orphans) {
   const auto& known = folder.list->known();
   if (known.find(move.from) == nullptr) co_return Result<void>();
   const file_lists::Version source{move.from, *known.find(move.from)};
+  if (is_kept_for_owner(folder, move.from, source.file)) co_return Result<void>();
   bool proved = !held_file(source.file);
   if (!proved) proved = co_await prove_same_audio(folder, move.to, source.file);
   const auto& songs = source.file.songs;
@@ -150,6 +151,7 @@ Task<Result<void>> forget_vanished(ScanProgress& scan) {
     vanished.push_back(path);
     if (file.songs.size() == 1) songs.push_back(file.songs.front());
   }
+  const auto replaced = replaced_files(known);
   listeners::IndexedJob forget = [&](std::size_t index) { return scan.mark_deleted(vanished[index]); };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(vanished.size(), std::move(forget)));
   for (const core::FileIdentity& song : songs) KADENZA_CO_TRY_VOID(co_await promote_other_rips(scan, song));
@@ -158,6 +160,8 @@ Task<Result<void>> forget_vanished(ScanProgress& scan) {
   PathSet orphans;
   const auto moves = find_moves(known, scan.time);
   for (const Move& move : moves) KADENZA_CO_TRY_VOID(co_await apply_move(scan, move, orphans));
+  follow_moved_upgrades(folder, replaced, scan.moved);
+  if (!moves.empty()) KADENZA_CO_TRY_VOID(co_await note_upgrades(folder, scan.time));
   std::vector<std::string> needless;
   for (const auto& [key, file] : known.files()) {
     if (!has_hold(key) && has_new_path(known, file)) needless.push_back(key);

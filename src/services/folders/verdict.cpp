@@ -91,7 +91,7 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderSettings& settings
       advice = core::message("folder_backup_no_space_last_copies",
                              "{} The backup also keeps deleted files, which may exist nowhere else: {}. "
                              "“kadenza folder prune {} --all --dry-run” "
-                             "shows the largest album among them. Without --dry-run, it gives that album up.",
+                             "shows one album among them. Without --dry-run, it gives that album up.",
                              advice, coverage.deleted.count, place_argument(settings, place.path));
     }
     return Verdict::Cause{"no_space", std::move(advice)};
@@ -127,7 +127,17 @@ std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const Fol
                                        coverage.stripped.count, first_paths(coverage.stripped),
                                        place_argument(settings, directory.empty() ? first : directory))});
   }
-  if (const Vanished& vanished = coverage.vanished; vanished.files > 0) {
+  if (const Vanished& vanished = coverage.vanished; vanished.by_album) {
+    std::string commands;
+    for (const std::string& album : vanished.albums)
+      append_name(commands, "“kadenza folder restore " + place_argument(settings, album) + "”");
+    notices.push_back(
+        {"vanished",
+         core::message("folder_notice_vanished_albums",
+                       "Files that have vanished from the folder: {}. These commands write back those that "
+                       "have a backup: {}. If you meant to delete them, you need not do anything.",
+                       vanished.files, commands)});
+  } else if (vanished.files > 0) {
     notices.push_back(
         {"vanished",
          core::message("folder_notice_vanished",

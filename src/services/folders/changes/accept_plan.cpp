@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/folders/changes/accept_plan.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <utility>
@@ -55,7 +56,7 @@ ChangeVersions change_versions(const rules::ingest::KnownFiles& known) {
 
 AcceptPlan plan_accept(FolderState& folder, const AcceptRequest& request, const ChangeVersions& seen) {
   const auto& known = folder.list->known();
-  const Owners owners(folder.context);
+  const FileOwners owners(folder.context, folder.list);
   AcceptPlan plan;
   for (const auto& [path, version] : change_versions(known)) {
     const KnownFile* now = known.find(path);
@@ -63,6 +64,12 @@ AcceptPlan plan_accept(FolderState& folder, const AcceptRequest& request, const 
     const bool is_damaged = now != nullptr && has_suspect_version(*now);
     if (!is_damaged && folder.postponed.contains(path)) continue;  // its last change has not been read
     auto keys = originals_of(known, path);
+    // Accepting a directory's changed audio must not give up another album's tags.
+    const bool is_stripped =
+        !request.versions && now != nullptr && !now->deleted &&
+        std::ranges::any_of(keys, [&](const std::string& key) {
+          return is_stripped_of_tags(*now, *known.find(key)) && has_audio_of(*now, *known.find(key));
+        });
     if (is_damaged) keys.push_back(path);
     for (const std::string& key : keys) {
       const KnownFile& earlier = *known.find(key);
@@ -71,9 +78,10 @@ AcceptPlan plan_accept(FolderState& folder, const AcceptRequest& request, const 
         continue;
       }
       const auto held = held_file(earlier).value_or(library::FileSong());
-      add_to_preview(plan.preview, loss_of_accepting(now, earlier), key, held);
+      add_to_preview(plan.preview, is_stripped ? core::Loss::kDamaged : loss_of_accepting(now, earlier), key,
+                     held);
       plan.originals.emplace(path, held.audio);
-      (is_damaged ? plan.damaged : plan.paths).insert(path);
+      (is_damaged || is_stripped ? plan.damaged : plan.paths).insert(path);
     }
   }
   using enum AcceptRequest::Damaged;

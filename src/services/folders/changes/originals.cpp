@@ -47,7 +47,7 @@ Task<Result<void>> release_version(FolderState& folder, const Version& old, libr
   const KnownFile* entry = known.find(successor);
   if (const auto next = entry != nullptr ? held_file(*entry) : std::nullopt)
     release.successor = hold_id(folder, *next);
-  release.folder_node = Owners(folder.context).other_owner(old.file);
+  release.folder_node = FileOwners(folder.context, folder.list).other_owner(old.file);
   const bool own = !release.folder_node;
   co_return co_await folder.context.referenced_songs.release(folder.settings.id, file, std::move(release),
                                                              own);
@@ -213,20 +213,28 @@ Task<Result<PathSet>> undoable_paths(const Context& context, SharedFileList& lis
   co_return undoable;
 }
 
+bool is_kept_for_owner(FolderState& folder, const std::string& key, const KnownFile& file) {
+  const auto held = held_file(file);
+  return held && FileOwners(folder.context, folder.list).other_owner(file) &&
+         !is_listed_elsewhere(folder.list->known(), key, *held);
+}
+
 Task<Result<void>> supersede(FolderState& folder, Version old, std::string successor) {
   const std::string no_key;
   const auto held = held_file(old.file), on_disk = file_on_disk(old.file);
   if (!held) co_return Result<void>();
   if (on_disk && on_disk->audio != held->audio)
     KADENZA_CO_TRY_VOID(co_await supersede_suspect(folder, old, *on_disk, successor));
-  if (!is_recording(old.path, old.file))
+  const bool is_theirs = is_kept_for_owner(folder, no_key, old.file);
+  if (!is_theirs && !is_recording(old.path, old.file))
     co_return co_await release_version(folder, old, *held, successor, Proof::kNoAudio, no_key);
   const KnownFile* now = folder.list->known().find(successor);
   if (now != nullptr && now->suspect && now->suspect->hash == held->audio)  // held as the suspect version now
     co_return co_await release_version(folder, old, *held, successor, Proof::kNoAudio, no_key);
   std::vector keys{successor};
   const auto proved = co_await first_with_audio(folder, std::move(keys), old.file);
-  if (proved) co_return co_await release_version(folder, old, *held, successor, Proof::kSameAudio, no_key);
+  if (proved && !is_theirs)
+    co_return co_await release_version(folder, old, *held, successor, Proof::kSameAudio, no_key);
 
   old.file.deleted = true;
   old.file.suspect.reset();
@@ -260,6 +268,7 @@ Task<Result<void>> settle_originals(FolderState& folder, std::map<std::string, s
   for (const Version& original : originals) {
     const auto copy = co_await first_with_audio(folder, possible_copies(known, original), original.file);
     if (copy) {
+      if (is_kept_for_owner(folder, original.path, original.file)) continue;
       if (*copy == path_of_key(original.path)) mark_as_undone(folder, *copy, original.file.until);
       KADENZA_CO_TRY_VOID(co_await end_original(folder, original, *copy, Proof::kSameAudio));
     } else if (original.file.until == now) {

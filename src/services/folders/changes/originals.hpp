@@ -54,4 +54,8 @@ using OriginalFilter = std::function<bool(const std::string& path, const core::D
 /// Releases the originals that match, and returns their paths.
 core::Task<core::Result<PathSet>> accept_originals(FolderState& folder, OriginalFilter matches);
 
+/// Whether another member had this version before a takeover, and no entry but `key` has its bytes. Nothing
+/// that happens on this node's disk releases it then.
+bool is_kept_for_owner(FolderState& folder, const std::string& key, const rules::ingest::KnownFile& file);
+
 }  // namespace kadenza::services::folders

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -36,7 +37,8 @@ std::uint64_t most_in_a_day(const std::vector<const DeletedFile*>& files) {
 
 }  // namespace
 
-Vanished find_vanished(std::span<const DeletedFile> deleted, std::uint64_t all_files, core::WallTime now) {
+Vanished find_vanished(std::span<const DeletedFile> deleted, std::uint64_t all_files, core::WallTime now,
+                       core::WallTime told_through) {
   constexpr std::uint64_t kFew = 10, kMany = 100, kShare = 10, kSongsOfAlbum = 2, kSongsOfPart = 8;
   constexpr auto kAlarmTime = std::chrono::days(30);
   PathSet upgraded;  // their covers and logs went with the old files
@@ -50,14 +52,18 @@ Vanished find_vanished(std::span<const DeletedFile> deleted, std::uint64_t all_f
       lost.push_back(&file);
   }
   if (2 * lost.size() < all_files)
-    std::erase_if(lost, [&](const DeletedFile* file) { return now - file->time > kAlarmTime; });
+    std::erase_if(lost, [&](const DeletedFile* file) {
+      return now - file->time > kAlarmTime && file->time < told_through;
+    });
   std::ranges::stable_sort(lost, std::greater(), &DeletedFile::time);
   if (most_in_a_day(lost) < std::clamp(all_files / kShare, kFew, kMany)) {
     std::map<std::string, std::uint64_t> songs;
     PathSet albums;
     for (const DeletedFile* file : lost) {
-      if (file->is_audio && ++songs[album_of(*file)] >= (file->album_remains ? kSongsOfPart : kSongsOfAlbum))
-        albums.insert(album_of(*file));
+      if (!file->is_audio) continue;
+      auto& count = songs[album_of(*file)];
+      count += file->songs;
+      if (count >= (file->album_remains ? kSongsOfPart : kSongsOfAlbum)) albums.insert(album_of(*file));
     }
     std::erase_if(lost, [&albums](const DeletedFile* file) { return !albums.contains(album_of(*file)); });
   }
@@ -72,30 +78,37 @@ Vanished find_vanished(std::span<const DeletedFile> deleted, std::uint64_t all_f
     if (const auto& name = album.empty() ? file->path : album; named.insert(name).second)
       vanished.albums.push_back(name);
   }
+  constexpr std::size_t kAlbumsAdvisedMax = 3;
+  const PathSet scope{vanished.directory};
+  vanished.by_album = named.size() > 1 && named.size() <= kAlbumsAdvisedMax &&
+                      std::ranges::any_of(deleted, [&](const DeletedFile& file) {
+                        return file.is_audio && is_within(file.path, scope) && !is_within(file.path, named);
+                      });
   return vanished;
 }
 
 Prunable find_prunable(std::span<const DeletedFile> deleted) {
   std::map<std::string_view, Prunable> places;
+  std::set<std::string_view> with_losses;
   PathSet albums;
   for (const DeletedFile& file : deleted) {
     if (!file.has_backup) continue;
     const auto album = album_of(file);
     albums.insert(album.empty() ? file.path : album);
-    // Never the whole folder: more may have vanished by the time that the advice is followed.
     for (std::string_view path = file.path; !path.empty(); path = rules::ingest::folder_of(path)) {
       Prunable& place = places.try_emplace(path, Prunable{std::string(path), 0, true}).first->second;
       place.bytes += file.size;
-      place.is_safe = place.is_safe && (file.is_explained || !file.is_audio);
+      place.is_safe = place.is_safe && file.is_spare;
+      if (file.is_audio && !file.is_explained) with_losses.insert(path);
     }
   }
   Prunable best;
-  const auto rank = [](const Prunable& place) {
-    return std::tuple(place.is_safe, place.bytes, place.path.size());
+  const auto rank = [&with_losses](const Prunable& place) {
+    return std::tuple(place.bytes > 0, place.is_safe, !with_losses.contains(place.path), place.bytes);
   };
+  // Never more than an album: others may have vanished by the time that the advice is followed.
   for (const auto& [path, place] : places) {
-    const bool is_candidate = albums.contains(path) || (place.is_safe && !is_within(path, albums));
-    if (is_candidate && rank(place) > rank(best)) best = place;
+    if (albums.contains(path) && rank(place) > rank(best)) best = place;
   }
   return best;
 }

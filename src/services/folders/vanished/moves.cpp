@@ -59,6 +59,18 @@ std::optional<MoveTarget> best_target(const KnownFiles& known, const std::string
   return best;
 }
 
+/// Of one directory, by the time of their deletion: the recordings that were traced, minus the others.
+using MoveBalance = std::map<core::WallTime, int>;
+
+/// Only what went within a day of `time` counts, since an inbox has many albums in turn.
+bool is_mostly_lost(const MoveBalance& balance, core::WallTime time) {
+  const auto first = balance.lower_bound(time - std::chrono::days(1)),
+             last = balance.upper_bound(time + std::chrono::days(1));
+  int sum = 0;
+  for (auto at = first; at != last; ++at) sum += at->second;
+  return first != last && sum <= 0;
+}
+
 }  // namespace
 
 bool arrived_in_place_of(const KnownFile& target, const KnownFile& source) {
@@ -91,20 +103,20 @@ std::vector<std::string> twins_of(const KnownFiles& known, const std::string& ke
 std::vector<Move> find_moves(const KnownFiles& known, core::WallTime now) {
   PathSet taken;
   std::vector<std::tuple<core::WallTime, Likeness, std::string>> sources;
-  std::map<std::string_view, int> balance;  // by directory: its traced recordings, minus the others
+  std::map<std::string_view, MoveBalance> balance;
   for (const auto& [path, file] : known.files()) {
     if (!file.deleted || is_displaced(path)) continue;
     const auto target = best_target(known, path, now, taken);
     if (target) sources.emplace_back(file.until, target->likeness, path);
     if (is_recording(path, file))
-      balance[rules::ingest::folder_of(path)] += target || file.is_replaced() ? 1 : -1;
+      balance[rules::ingest::folder_of(path)][file.until] += target || file.is_replaced() ? 1 : -1;
   }
   std::ranges::sort(sources, std::greater());
   std::vector<Move> moves;
   for (const auto& [until, likeness, path] : sources) {
     const auto target = best_target(known, path, now, taken);
-    const auto album = balance.find(rules::ingest::folder_of(path));
-    if (!target || (target->may_be_copy && album != balance.end() && album->second <= 0)) continue;
+    const MoveBalance& album = balance[rules::ingest::folder_of(path)];
+    if (!target || (target->may_be_copy && is_mostly_lost(album, until))) continue;
     taken.insert(target->path);
     moves.push_back({path, target->path});
   }

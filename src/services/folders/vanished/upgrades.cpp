@@ -50,7 +50,11 @@ bool may_replace(const KnownFiles& known, const std::string& path, const std::st
     return false;
   const auto [lossless, size] = quality_of(path, file);
   const auto [was_lossless, old_size] = quality_of(deleted, old);
-  if (lossless != was_lossless) return lossless;
+  // A lossless file that small is a failed rip, such as silence.
+  if (lossless != was_lossless) return lossless && 2 * size >= old_size;
+  // In the same format and size, it is the old file with changed audio, as after mp3gain and a rename.
+  if (rules::ingest::lower_extension(path) == rules::ingest::lower_extension(deleted))
+    return size * 100 >= old_size * 110;
   // Tags and compression levels make up that much, but a lower bit rate or resolution more.
   return size * 100 >= old_size * (lossless ? 80 : 95);
 }
@@ -70,10 +74,18 @@ core::Task<core::Result<void>> note_upgrades(FolderState& folder, core::WallTime
   std::map<std::string, core::SongId> open;  // with their successors
   auto oldest = core::WallTime::max(), first_deletion = now;
   std::set<core::SongId> leaving, arrived;
+  std::set<core::WallTime> returned;  // the arrivals of older files that this scan has listed again
+  for (const auto& [path, file] : known.files()) {
+    if (!file.deleted && file.since == now) returned.insert(file.arrival());
+  }
+  const auto is_worth_a_search = [&](const KnownFile& file) {
+    const auto next = returned.lower_bound(file.until - std::chrono::days(1));
+    return now - file.until <= kUpgradeSearchTime ||
+           (next != returned.end() && *next <= file.until + std::chrono::days(1));
+  };
   for (const auto& [path, file] : known.files()) {
     if (!file.deleted || is_displaced(path) || !is_single_song(file)) continue;
-    if (file.is_replaced() ? !replacements_of(known, path).empty() : now - file.until > kUpgradeSearchTime)
-      continue;
+    if (file.is_replaced() ? !replacements_of(known, path).empty() : !is_worth_a_search(file)) continue;
     open.try_emplace(path);
     leaving.insert(file.songs.front().song);
     oldest = std::min(oldest, file.arrival());
@@ -105,6 +117,30 @@ core::Task<core::Result<void>> note_upgrades(FolderState& folder, core::WallTime
     folder.list->put(path, std::move(changed));
   }
   co_return core::Result<void>();
+}
+
+std::multimap<std::string, std::string> replaced_files(const KnownFiles& known) {
+  std::multimap<std::string, std::string> replaced;
+  for (const auto& [path, file] : known.files()) {
+    if (!file.is_replaced()) continue;
+    for (const std::string& successor : replacements_of(known, path)) replaced.emplace(successor, path);
+  }
+  return replaced;
+}
+
+void follow_moved_upgrades(FolderState& folder, const std::multimap<std::string, std::string>& replaced,
+                           const std::map<std::string, std::string>& moved) {
+  const KnownFiles& known = folder.list->known();
+  for (const auto& [successor, path] : replaced) {
+    const auto to = moved.find(successor);
+    if (to == moved.end()) continue;
+    const KnownFile *file = known.find(path), *target = known.find(to->second);
+    if (file == nullptr || target == nullptr || !file->deleted || !may_replace(known, to->second, path))
+      continue;
+    KnownFile changed = *file;
+    changed.replaced_by = target->songs.front().song;
+    folder.list->put(path, std::move(changed));
+  }
 }
 
 }  // namespace kadenza::services::folders

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,5 +20,12 @@ std::vector<std::string> replacements_of(const rules::ingest::KnownFiles& known,
 /// Brings KnownFile::replaced_by up to date, in the scan of the time `now`. The list must be loaded, and the
 /// caller saves it. Fails as the library does.
 core::Task<core::Result<void>> note_upgrades(FolderState& folder, core::WallTime now);
+
+/// The paths of the replaced files, by those of their successors. Pure.
+std::multimap<std::string, std::string> replaced_files(const rules::ingest::KnownFiles& known);
+
+/// A successor may become another song when it moves. `replaced` is from before the moves.
+void follow_moved_upgrades(FolderState& folder, const std::multimap<std::string, std::string>& replaced,
+                           const std::map<std::string, std::string>& moved);
 
 }  // namespace kadenza::services::folders

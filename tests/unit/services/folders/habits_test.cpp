@@ -31,6 +31,28 @@ class FolderHabits : public FolderFixture {
     return paths;
   }
 
+  /// The same tracks with other audio, in files twice as large.
+  std::vector<Tune> write_upgrade(const Path& directory, const std::string& album) {
+    auto tunes = write_album(directory, album);
+    for (Tune& tune : tunes) {
+      tune = tune.with("TSSE", std::string(tune.bytes().size(), 'x'));
+      write(directory / fmt::format("{:02}.mp3", tune.track), tune);
+    }
+    return tunes;
+  }
+
+  /// Makes the whole list that much older.
+  void age(std::chrono::days time) {
+    auto& list = folder().state().list;
+    for (auto [path, file] : list->known().files()) {
+      for (auto* date : {&file.since, &file.until, &file.first_seen}) {
+        if (*date != core::WallTime()) *date -= time;
+      }
+      list->put(path, std::move(file));
+    }
+    must(list.save());
+  }
+
   FolderCoverage status() { return must(folder().coverage(false)); }
 };
 
@@ -91,7 +113,7 @@ TEST_F(FolderHabits, AnUpgradeCountsOnlyWhileItsFileIsThere) {
   add();
   erase("Old");
   scan();
-  write_album("New", "Tides");
+  write_upgrade("New", "Tides");
   scan();
   move("New", "Moved");
   scan();
@@ -101,6 +123,89 @@ TEST_F(FolderHabits, AnUpgradeCountsOnlyWhileItsFileIsThere) {
   scan();
   EXPECT_EQ(status().replaced, 0U);
   EXPECT_EQ(status().vanished.files, 4U);
+}
+
+TEST_F(FolderHabits, AnOldUpgradeCountsAgainWhenItsFileReturnsOrMoves) {
+  write_album("Old", "Tides");
+  add();
+  erase("Old");
+  const auto tunes = write_upgrade("New", "Tides");
+  scan();
+  age(std::chrono::days(9));
+  move("New", "../Away");
+  scan();
+  move("../Away", "Back");
+  scan();
+  EXPECT_EQ(status().replaced, 2U);
+  write("Deluxe/01.mp3", tunes[0].with("TIT2", "One").with("TALB", "Deluxe"));
+  write("Deluxe/02.mp3", tunes[1].with("TIT2", "Two").with("TALB", "Deluxe"));
+  scan();
+  erase("Back");
+  scan();
+  EXPECT_EQ(status().replaced, 2U);
+  EXPECT_EQ(status().vanished.files, 0U);
+}
+
+TEST_F(FolderHabits, ChangedAudioUnderAnotherNameIsNoUpgrade) {
+  write_album("Old", "Tides");
+  add();
+  erase("Old");
+  write_album("Louder", "Tides");
+  scan();
+  EXPECT_EQ(status().replaced, 0U);
+  EXPECT_EQ(status().vanished.files, 2U);
+}
+
+TEST_F(FolderHabits, EarlierDeletionsInAnInboxDoNotHideAMove) {
+  write_album("In", "Junk", 3);
+  add();
+  erase("In");
+  scan();
+  age(std::chrono::days(5));
+  const Tune tune{99, "New"};
+  write("In/new.mp3", tune);
+  scan();
+  write("Out/new.mp3", tune);
+  scan();
+  erase("In");
+  scan();
+  EXPECT_THAT(deleted(), ElementsAre("In/01.mp3", "In/02.mp3", "In/03.mp3"));
+}
+
+TEST_F(FolderHabits, AMoveToAnotherFolderRaisesNoAlarm) {
+  const auto tunes = write_album("In", "Tides");
+  add();
+  erase("In");
+  scan();
+  EXPECT_EQ(status().vanished.files, 2U);
+  write("../Sorted/01.mp3", tunes[0]);
+  write("../Sorted/02.mp3", tunes[1].with("TCON", "Folk"));
+  add({.path = home_.path() / "Sorted"});
+  EXPECT_EQ(status().vanished.files, 0U);
+}
+
+TEST_F(FolderHabits, AnIgnoreFileExplainsOnlyFilesThatStillExist) {
+  write_album("Private/Live", "Live");
+  add();
+  write("Private/.ndignore", "");
+  scan();
+  EXPECT_EQ(status().vanished.files, 0U);
+  erase("Private/Live");
+  scan();
+  EXPECT_EQ(status().vanished.files, 2U);
+}
+
+TEST_F(FolderHabits, AcceptingChangedAudioKeepsStrippedTags) {
+  auto tunes = write_album("Ana/Tides", "Tides");
+  add();
+  write("Ana/Tides/01.mp3", Tune{tunes[0].seed, "", ""});
+  tunes[1].seed = 99;
+  write("Ana/Tides/02.mp3", tunes[1]);
+  scan();
+  EXPECT_EQ(accept(""), 1U);
+  EXPECT_EQ(status().stripped.count, 1U);
+  EXPECT_EQ(accept("Ana/Tides/01.mp3"), 1U);
+  EXPECT_EQ(status().changed.count, 0U);
 }
 
 TEST_F(FolderHabits, ADuplicateDoesNotStandInForAnOriginal) {
@@ -203,6 +308,33 @@ TEST(FolderDeletions, AdviceNeverCoversALastCopyWhileAnythingElseIsLeft) {
   deleted.pop_back();
   EXPECT_EQ(find_prunable(deleted).path, "Ana/Lost");
   EXPECT_FALSE(find_prunable(deleted).is_safe);
+}
+
+TEST(FolderDeletions, AFewAlbumsAreRestoredWithoutOlderDeletions) {
+  const core::WallTime now(std::chrono::days(1000));
+  std::vector<DeletedFile> deleted{{"A/1.mp3", 1, now, true},
+                                   {"A/2.mp3", 1, now, true},
+                                   {"B/1.mp3", 1, now, true},
+                                   {"B/2.mp3", 1, now, true}};
+  EXPECT_FALSE(find_vanished(deleted, 50'000, now).by_album);
+  deleted.push_back({"Junk/1.mp3", 1, now - std::chrono::days(40), true});
+  EXPECT_TRUE(find_vanished(deleted, 50'000, now).by_album);
+}
+
+TEST(FolderDeletions, ACueImageIsAnAlbum) {
+  const core::WallTime now(std::chrono::days(1000));
+  const std::vector<DeletedFile> deleted{
+      {.path = "Live/image.flac", .time = now, .is_audio = true, .songs = 9}};
+  EXPECT_THAT(find_vanished(deleted, 50'000, now).albums, ElementsAre("Live"));
+}
+
+TEST(FolderDeletions, SafeAdviceNamesOneAlbumWhoseFilesAreAllSpare) {
+  std::vector<DeletedFile> deleted{{.path = "Rock/A/1.mp3", .size = 5, .is_spare = true},
+                                   {.path = "Rock/B/1.mp3", .size = 9, .is_spare = true}};
+  EXPECT_EQ(find_prunable(deleted).path, "Rock/B");
+  deleted.push_back({"Rock/B/booklet.pdf", 1});
+  EXPECT_EQ(find_prunable(deleted).path, "Rock/A");
+  EXPECT_TRUE(find_prunable(deleted).is_safe);
 }
 
 TEST(FolderOwnership, TheTableOfCases) {
