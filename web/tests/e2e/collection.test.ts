@@ -278,7 +278,7 @@ it('cuts a long right-to-left title at its end', async () => {
     .trim();
   const { id } = await node.upload(tone(990, 30), { title, artist: 'Singer', album: 'Long titles' });
   await page.goto(`${node.url}/album/${(await node.api<Song>(`/songs/${id}`)).album_id}`);
-  await page.locator('.row .title').click();
+  await page.locator('.row button.title').click();
   await inspect(page, 'right_to_left');
   const { cut, startShown } = await page.locator('.dock .title').evaluate((element) => {
     const range = document.createRange();

@@ -32,7 +32,7 @@ const post = <T>(path: string, body: object) =>
   node.api<T>(path, { method: 'POST', body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } });
 const button = (on: Page | Locator, name: string) => on.getByRole('button', { name, exact: true });
 const item = (page: Page, name: string) => page.getByRole('menuitem', { name, exact: true });
-const titles = (page: Page) => page.locator('.row .title').allInnerTexts();
+const titles = (page: Page) => page.locator('.row button.title').allInnerTexts();
 const album = (title: string) => `${node.url}/album/${songs[title].album_id}`;
 const entries = async (id: string) =>
   (await node.api<Playlist>(`/playlists/${id}`)).entries.map(({ song }) => song.title);
@@ -102,8 +102,9 @@ it('gives a visitor the player, which seeks in a transcoded song', async () => {
 
 it('has Favorites in the tabs of a phone, and Network in the account menu', async () => {
   const tabs = await small.getByRole('navigation', { name: 'Principal' }).getByRole('link').allInnerTexts();
-  expect(tabs.map((text) => text.trim())).toEqual(['Inicio', 'Biblioteca', 'Listas', 'Favoritos', 'Subir']);
+  expect(tabs.map((text) => text.trim())).toEqual(['Inicio', 'Buscar', 'Biblioteca', 'Listas', 'Favoritos']);
   await button(small, 'Cuenta de admin').click();
+  await item(small, 'Subir').waitFor();
   await item(small, 'Red').click();
   await small.getByRole('heading', { name: 'Red', exact: true }).waitFor();
 });
@@ -117,7 +118,7 @@ it('keeps Spanish buttons in one row, and ends a long title in an ellipsis', asy
     .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON()));
   expect(Math.max(...boxes.map(({ top }) => top))).toBeLessThan(Math.min(...boxes.map(({ bottom }) => bottom)));
   expect(await small.locator('.actions .cut').evaluate((label) => label.scrollWidth <= label.clientWidth)).toBe(true);
-  const title = small.locator('.row .title > span', { hasText: long });
+  const title = small.locator('.row button.title > span', { hasText: long });
   expect(
     await title.evaluate((one) => [one.scrollHeight > one.clientHeight, getComputedStyle(one).webkitLineClamp]),
   ).toEqual([true, '2']);
@@ -235,7 +236,7 @@ it('shows a list from the top when an older node refuses the letter', async () =
   for (const [path, shown, count] of [
     ['artists?', 'main .name', 3],
     ['albums?order=title&', 'article .title', 3],
-    ['songs?', '.row .title', 4],
+    ['songs?', '.row button.title', 4],
   ] as const) {
     await large.goto(`${node.url}/${path}start=M`);
     await expect.poll(() => large.locator(shown).count()).toBe(count);

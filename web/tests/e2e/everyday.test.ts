@@ -109,7 +109,7 @@ it('plays formats that the browser lacks, and seeks in them', async () => {
     await playsFor(friend, 0.5);
     expect(await friend.locator('.dock .title').innerText()).toBe(`${title.slice(work.length + 2)} · ${work}`);
   }
-  expect(await friend.locator('li .row .title').allInnerTexts()).toEqual([
+  expect(await friend.locator('li .row button.title').allInnerTexts()).toEqual([
     'I. Allegro',
     'II. Molto vivace',
     'III. Adagio',
@@ -395,19 +395,19 @@ it('plays, browses and searches downloads while the node is down, and removes an
   await friend.getByRole('button', { name: `Play ${titles[0]}` }).click();
   await playsFor(friend, 0.5);
   await friend.fill('#search', 'adagio');
-  await expect.poll(() => friend.locator('.row .title').allInnerTexts()).toEqual([titles[2]]);
+  await expect.poll(() => friend.locator('.row button.title').allInnerTexts()).toEqual([titles[2]]);
   await friend.goto(`${node.url}/kept`);
   await friend.getByRole('heading', { name: 'Songs' }).waitFor();
   await inspect(friend, 'downloads');
   await friend.getByRole('heading', { name: 'Songs' }).scrollIntoViewIfNeeded();
-  await expect.poll(() => friend.locator('.row .title').allInnerTexts()).toEqual(titles);
+  await expect.poll(() => friend.locator('.row button.title').allInnerTexts()).toEqual(titles);
   await friend.locator('article').getByRole('link', { name: 'Ninth' }).click();
   await friend.getByRole('button', { name: `Play ${titles[2]}` }).click();
   await playsFor(friend, 0.5);
   await button(friend, 'Remove download').click();
   await button(friend, 'Download').waitFor();
   await expect
-    .poll(() => friend.locator('.row .title').allInnerTexts())
+    .poll(() => friend.locator('.row button.title').allInnerTexts())
     .toEqual(['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale']);
   await expect
     .poll(() => friend.getByRole('img', { name: 'Downloaded' }).count(), { message: 'the songs of the playlist' })

@@ -63,7 +63,7 @@ afterAll(async () => {
 
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 const region = (name: string) => page.getByRole('region', { name });
-const titles = () => page.locator('.row .title').allInnerTexts();
+const titles = () => page.locator('.row button.title').allInnerTexts();
 async function choose(about: string, item: string): Promise<void> {
   await button(`More options for ${about}`).click();
   await page.getByRole('menuitem', { name: item, exact: true }).click();

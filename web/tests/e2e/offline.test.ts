@@ -56,7 +56,7 @@ afterAll(async () => {
 });
 
 const button = (name: string) => page.getByRole('button', { name, exact: true });
-const titles = () => page.locator('.row .title').allInnerTexts();
+const titles = () => page.locator('.row button.title').allInnerTexts();
 
 it('finishes a download after a reload, and plays the album with covers and lyrics on a silent network', async () => {
   swallows = (path) => path.includes(`${songs[2].id}/audio`);

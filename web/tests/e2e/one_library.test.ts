@@ -61,7 +61,7 @@ const button = (name: string | RegExp) => page.getByRole('button', { name, exact
 const link = (name: string | RegExp) => page.getByRole('link', { name, exact: true });
 const region = (name: string | RegExp) => page.getByRole('region', { name });
 const texts = (selector: string) => () => page.locator(selector).allInnerTexts();
-const titles = texts('.row .title');
+const titles = texts('.row button.title');
 
 async function chooseForAlbum(item: string, version: string): Promise<void> {
   await page.goto(`${node.url}/album/${theirs.album_id}`);

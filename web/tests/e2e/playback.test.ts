@@ -180,7 +180,7 @@ it('plays downloads of formats that the browser only claims to play, and sends o
   await button('More options for mp2').click();
   await page.getByRole('menuitem', { name: 'Add to favorites' }).click();
   await page.goto(`${node.url}/favorites`);
-  await expect.poll(() => page.locator('.row .title').allInnerTexts()).toEqual(['mp2']);
+  await expect.poll(() => page.locator('.row button.title').allInnerTexts()).toEqual(['mp2']);
   await page.goto(`${node.url}/artists`);
   const artists = () => page.locator('main .name').allInnerTexts();
   await expect.poll(artists).toEqual(['Rare']);

@@ -178,7 +178,7 @@ it('lets the host allow only adding, remove a guest, and end the session', async
 it('updates an open playlist, and what friends are playing, without a reload', async () => {
   const playlist = { name: 'Party', visibility: 'collaborative', songs: [songs[0].id] };
   const { id } = await ana.account.api<{ id: string }>('POST', '/playlists', playlist);
-  const rows = () => bo.page.locator('.row .title').allInnerTexts();
+  const rows = () => bo.page.locator('.row button.title').allInnerTexts();
   await bo.visit(`/playlist/${id}`);
   await expect.poll(rows).toEqual(['One']);
   await cy.account.api('PATCH', `/playlists/${id}`, { add: [jingle.id] });
