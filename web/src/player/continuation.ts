@@ -82,6 +82,8 @@ const wantsRadio = (queue: queues.Queue): boolean =>
 
 /** Extends a queue in the background, and drops an answer that no longer fits it. After a failure, call again. */
 export class Continuation {
+  /** Whether the last request for radio songs failed. */
+  radioFailed = false;
   #page: { rest: queues.Rest; done: Promise<void> } | null = null;
   #radio: { after: number; done: Promise<void> } | null = null;
 
@@ -117,10 +119,11 @@ export class Continuation {
   }
 
   async #appendRadio(after: number): Promise<void> {
-    const songs = await radioSongs(this.read()).catch(() => []);
+    const songs = await radioSongs(this.read()).catch(() => null);
+    this.radioFailed = !songs;
     if (this.#radio?.after === after) this.#radio = null;
     const queue = this.read();
-    if (songs.length > 0 && wantsRadio(queue) && queue.entries.at(-1)!.key === after)
+    if (songs?.length && wantsRadio(queue) && queue.entries.at(-1)!.key === after)
       this.write(queues.append(queue, songs, 'radio'));
   }
 }

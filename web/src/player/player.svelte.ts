@@ -474,13 +474,16 @@ export class Player {
     this.#commit(queues.step(this.queue, index), 0);
   }
 
-  async #runOut(): Promise<void> {
+  async #runOut(retryMs = 1000): Promise<void> {
     if (this.shared) return this.#commit({ ...this.queue, index: this.queue.entries.length }, 0);
     this.playback.stop();
     this.#awaitsMore = true;
     await this.continuation.refill();
     const index = this.#afterSkip(this.queue);
     if (this.#awaitsMore && index !== null) this.#jump(index);
+    // For about two minutes: music that starts by itself much later would startle.
+    else if (this.continuation.radioFailed && retryMs < 100_000)
+      setTimeout(() => this.#awaitsMore && !this.shared && void this.#runOut(2 * retryMs), retryMs);
   }
 
   // ---- events of the playback

@@ -51,6 +51,7 @@ it('filters albums by who added them, and names that person', async () => {
   await inspect(page, 'added-by');
   await link(/Solo/).first().click();
   await link('Added by bo').click();
+  await page.getByRole('region', { name: 'Recently added' }).getByText('Show all').click();
   await page.getByRole('button', { name: 'Everyone' }).click();
   await link(/Pair/).first().click();
 });

@@ -100,7 +100,9 @@ it('lists album artists, with the releases of every spelling', async () => {
 });
 
 it('shows top songs and dates once something was played', async () => {
-  await page.getByText('Similar artists').waitFor();
+  const [top] = await Promise.all([page.waitForResponse(/\/top\?/), page.reload()]);
+  expect(await top.json()).toEqual({ items: [] });
+  await link('All songs').waitFor();
   expect(await titles()).toEqual([]);
   const plays = [{ song: theirs.id, time: Date.parse('2024-05-15T12:00') }];
   await node.api('/me/plays', { method: 'POST', body: JSON.stringify({ plays }) });
