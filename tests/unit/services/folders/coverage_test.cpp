@@ -55,6 +55,7 @@ TEST(FolderVerdicts, CallABackupStalledOnlyWhenItsLargestFileHadTimeToArrive) {
   coverage.bytes_left = coverage.largest_left = 1'000'000'000'000'000;
   EXPECT_FALSE(judge({}, coverage).causes.at(0).detail.contains("prune"));
   coverage.deleted.count = 5;
+  coverage.prunable = {"Tides", 1, true};
   EXPECT_TRUE(judge({}, coverage).causes.at(0).detail.contains("prune"));
 }
 
