@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """How well radio by sound finds a song's genre, and what radio and grouped lists cost."""
+import base64
 import contextlib
 import os
 import random
@@ -59,7 +60,8 @@ def speed_rows(bench: Any) -> Iterator[Row]:
     first = milliseconds(node, "/me/shuffle")
     with contextlib.closing(sqlite3.connect(node.data / "sound-1.db")) as database, database:
         database.executemany("REPLACE INTO vectors VALUES (NULL, ?, ?)", (
-            (int.from_bytes(bytes.fromhex(song["sha256"])[:8], signed=True), noise.randbytes(120)) for song in songs))
+            (int.from_bytes(base64.b32decode(song["audio_hash"][:16], casefold=True)[:8], signed=True), noise.randbytes(120))
+            for song in songs))
     first += milliseconds(node, "/me/shuffle")
     times = [milliseconds(node, f"/songs/{song['id']}/similar", limit=20) for song in noise.sample(songs, 200)]
     added = node.memory("Pss_Anon") - before

@@ -24,19 +24,60 @@ namespace kadenza::core {
 namespace {
 
 constexpr auto kVariantWords = std::to_array<std::string_view>(
-    {"live",    "vivo",      "directo",  "mono",      "remix",        "remixes",  "remixed", "mix",
-     "edit",    "demo",      "acoustic", "unplugged", "instrumental", "karaoke",  "ep",      "single",
-     "reprise", "alternate", "dub",      "extended",  "session",      "cappella", "acapella"});
+    {"live",     "vivo",     "directo",  "mono",      "remix",     "remixes",      "remixed",
+     "mix",      "edit",     "demo",     "acoustic",  "unplugged", "instrumental", "karaoke",
+     "ep",       "single",   "reprise",  "alternate", "dub",       "extended",     "session",
+     "cappella", "acapella", "japanese", "korean",    "chinese",   "spanish",      "english",
+     "french",   "german",   "italian",  "taylors",   "clean",     "vocal"});
 /// A note is dropped if it has one of these, and otherwise only fillers and numbers.
-constexpr auto kEditionWords = std::to_array<std::string_view>(
-    {"remaster", "remastered",  "remasters", "remasterizado", "remasterizada", "deluxe", "edition", "edicion",
-     "expanded", "anniversary", "bonus",     "reissue",       "explicit",      "stereo", "album",   "lp",
-     "disc",     "disk",        "cd",        "import",        "promo",         "uk",     "us",      "japan",
-     "japanese"});
-constexpr auto kFillerWords = std::to_array<std::string_view>(
-    {"version",    "track",    "tracks",        "digital",  "digitally", "special",  "especial", "limited",
-     "collectors", "super",    "legacy",        "standard", "the",       "n",        "with",     "of",
-     "video",      "original", "international", "itunes",   "tour",      "platinum", "release"});
+constexpr auto kEditionWords =
+    std::to_array<std::string_view>({"remaster",      "remastered",  "remasters", "remasterizado",
+                                     "remasterizada", "deluxe",      "edition",   "edicion",
+                                     "expanded",      "anniversary", "bonus",     "reissue",
+                                     "explicit",      "stereo",      "album",     "lp",
+                                     "disc",          "disk",        "cd",        "import",
+                                     "promo",         "mastered",    "issue",     "remasterise",
+                                     "soundtrack",    "ost",         "booklet",   "exclusive",
+                                     "flac"});
+/// These count as such unless a year makes them the place of a concert.
+constexpr auto kRegionWords = std::to_array<std::string_view>({"uk", "us", "u", "japan"});
+/// A note without brackets begins with one of these, or with a number such as "20th".
+constexpr auto kNoteOpenings =
+    std::to_array<std::string_view>({"deluxe", "remaster", "remastered", "limited", "special", "expanded"});
+constexpr auto kFillerWords = std::to_array<std::string_view>({"version",
+                                                               "track",
+                                                               "tracks",
+                                                               "digital",
+                                                               "digitally",
+                                                               "special",
+                                                               "especial",
+                                                               "limited",
+                                                               "collectors",
+                                                               "super",
+                                                               "legacy",
+                                                               "standard",
+                                                               "the",
+                                                               "n",
+                                                               "with",
+                                                               "of",
+                                                               "video",
+                                                               "original",
+                                                               "international",
+                                                               "itunes",
+                                                               "tour",
+                                                               "platinum",
+                                                               "release",
+                                                               "japanese",
+                                                               "re",
+                                                               "s",
+                                                               "k",
+                                                               "motion",
+                                                               "picture",
+                                                               "from",
+                                                               "amazon",
+                                                               "mp3",
+                                                               "+digital",
+                                                               "+"});
 constexpr auto kGuestWords = std::to_array<std::string_view>({"feat", "ft", "featuring"});
 constexpr auto kPlaceholders = std::to_array<std::string_view>({"unknown",
                                                                 "unknownalbum",
@@ -107,6 +148,8 @@ std::string without_case_and_accents(std::string_view name) {
     const UChar32 c = text.char32At(i);
     if (c >= 0x300 && c <= 0x36F && !plain.empty() && static_cast<unsigned char>(plain.back()) < 0x80)
       continue;
+    // Greek capitals and most Russian texts are written without these.
+    if (c == 0x301 || (c == 0x308 && plain.ends_with("е"))) continue;
     if (const auto form = ascii_form(c)) {
       plain += *form;
     } else {
@@ -152,8 +195,14 @@ bool is_edition_note(std::span<const std::string> words) {
   const auto is_edition = [](std::string_view word) {
     return is_among(word.substr(0, word.find_first_of("0123456789")), kEditionWords);
   };
-  return std::ranges::any_of(words, is_edition) && std::ranges::all_of(words, [&](const std::string& word) {
-           return is_edition(word) || is_among(word, kFillerWords) || is_ascii_digit(word.front());
+  if (words.size() == 2 && words[0] == "original" && words[1] == "mix") return true;
+  const auto is_region = [](std::string_view word) { return is_among(word, kRegionWords); };
+  const bool has_number =
+      std::ranges::any_of(words, [](const std::string& word) { return is_ascii_digit(word.front()); });
+  return (std::ranges::any_of(words, is_edition) || (!has_number && std::ranges::any_of(words, is_region))) &&
+         std::ranges::all_of(words, [&](const std::string& word) {
+           return is_edition(word) || is_region(word) || is_among(word, kFillerWords) ||
+                  is_ascii_digit(word.front());
          });
 }
 
@@ -178,8 +227,10 @@ std::string fold_title(std::string_view title) {
     rest.remove_prefix(end);
     if (names_guest || (is_note && is_edition_note(words))) continue;
     for (std::size_t i = is_note ? 0 : 1; i < words.size(); ++i) {
-      const bool begins_note = words[i] == "deluxe" || words[i] == "remaster" || words[i] == "remastered";
-      if ((is_among(words[i], kGuestWords) && i + 1 < words.size()) ||
+      const bool begins_note =
+          is_among(words[i], kNoteOpenings) || (is_ascii_digit(words[i].front()) && words[i].ends_with("th"));
+      const bool is_fort = i > 0 && (words[i - 1] == "at" || words[i - 1] == "in") && words[i] == "ft";
+      if ((!is_fort && is_among(words[i], kGuestWords) && i + 1 < words.size()) ||
           (begins_note && is_edition_note(std::span(words).subspan(i))))
         words.resize(i);
     }
@@ -190,9 +241,12 @@ std::string fold_title(std::string_view title) {
 
 std::uint32_t variant_marks(std::string_view text) {
   std::uint32_t marks = 0;
+  std::string previous;
   for (const std::string& word : folded_words(text)) {
+    if (std::exchange(previous, word) == "original") continue;  // "Original Mix"
     const auto* found = std::ranges::find(kVariantWords, std::string_view(word));
-    if (found != kVariantWords.end()) marks |= 1U << static_cast<unsigned>(found - kVariantWords.begin());
+    if (found != kVariantWords.end())
+      marks |= 1U << std::min(static_cast<unsigned>(found - kVariantWords.begin()), 31U);
   }
   return marks;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/folded_names.hpp"
+#include "core/groups.hpp"
 
 namespace kadenza::core {
 namespace {
@@ -82,6 +83,19 @@ Task<Result<SearchResults>> grouped_search(MusicLibrary& library, SearchRequest 
   std::erase_if(results.albums, [](const Match<Album>& match) { return match.item.title.empty(); });
   results.albums.resize(std::min<std::size_t>(results.albums.size(), request.albums));
   co_return results;
+}
+
+Task<Result<Song>> copy_with(std::optional<Digest> Song::*part, MusicLibrary& library, SongId id,
+                             Deadline deadline) {
+  KADENZA_CO_TRY(auto song, co_await library.song(id, deadline));
+  if (song.*part) co_return song;
+  KADENZA_CO_TRY(const auto groups, co_await library.groups(deadline));
+  for (const auto& member : groups->group_of(ItemRef::of(id))) {
+    const SongId other{member.item.id.bytes};
+    auto copy = co_await library.song(other, deadline);
+    if (copy && (*copy).*part) co_return copy;
+  }
+  co_return song;
 }
 
 }  // namespace kadenza::core

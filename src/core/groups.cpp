@@ -86,10 +86,10 @@ std::vector<Mark> Groups::spread(std::vector<Mark> marks) const {
     if (mark.starred != false && !mark.rating) continue;
     for (const Member& member : group_of(mark.item)) {
       if (member.item == mark.item) continue;
-      Mark& cleared = all.emplace_back();
-      cleared.item = member.item;
-      if (mark.starred == false) cleared.starred = false;
-      if (mark.rating) cleared.rating = 0;
+      Mark& copied = all.emplace_back();
+      copied.item = member.item;
+      if (mark.starred == false) copied.starred = false;
+      copied.rating = mark.rating;
     }
   }
   std::ranges::move(marks, std::back_inserter(all));

@@ -40,7 +40,7 @@ class Groups {
   std::uint64_t hidden_albums() const { return hidden_albums_; }
 
   /// Adds what makes the marks hold for whole groups: the other members lose a star that is removed, and
-  /// their ratings.
+  /// get a rating.
   std::vector<Mark> spread(std::vector<Mark> marks) const;
 
  private:

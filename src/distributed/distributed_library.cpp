@@ -10,6 +10,7 @@
 #include "core/amendments.hpp"
 #include "core/artist_picture.hpp"
 #include "core/attachments.hpp"
+#include "core/groups.hpp"
 #include "core/holds.hpp"
 #include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/replication/replicated_upload.hpp"
@@ -98,6 +99,33 @@ Task<Result<bool>> knows_all(services::library::RowStore& rows, const core::Look
   std::vector<core::SongId> ids(missing.begin(), missing.end());
   KADENZA_CO_TRY(const auto known, co_await rows.rows(std::move(ids)));
   co_return known.size() == missing.size() && std::ranges::all_of(known, &core::Song::hidden);
+}
+
+Task<bool> is_out_of_reach(services::library::SongStore& songs, const replication::Replicator& replicator,
+                           const core::Song& song) {
+  if (song.missing || is_offline_here(songs, song)) co_return true;
+  if (!replicator.is_source_away(song)) co_return false;
+  const auto record = co_await songs.record(song.id);
+  co_return !record;
+}
+
+/// Replaces a song whose folder is offline by another copy of its track.
+Task<void> prefer_available(services::library::LocalLibrary& local, const replication::Replicator& replicator,
+                            core::Song& song, core::Deadline deadline) {
+  bool unreachable = co_await is_out_of_reach(local.songs(), replicator, song);
+  if (!unreachable) co_return;
+  const auto groups = co_await local.groups(deadline);
+  if (!groups) co_return;
+  for (const auto& member : (*groups)->group_of(core::ItemRef::of(song.id))) {
+    const core::SongId id{member.item.id.bytes};
+    auto copy = co_await local.song(id, deadline);
+    if (copy) unreachable = co_await is_out_of_reach(local.songs(), replicator, *copy);
+    if (unreachable) continue;
+    song = std::move(*copy);
+    song.tags.disc = member.disc;
+    song.tags.track = member.track;
+    break;
+  }
 }
 
 /// A transcode or a ZIP file may still need the file that a retag or a replacement has displaced, and that is
@@ -261,11 +289,18 @@ Task<Result<core::SearchResults>> DistributedLibrary::search(core::SearchRequest
 Task<Result<core::Page<core::Song>>> DistributedLibrary::songs(core::SongListRequest request,
                                                                core::Deadline deadline) {
   // Usually empty, and only a supplement to the lists of artists and albums, which would fail with it.
-  if (request.without_album && !catch_up_.is_filling()) return local_.songs(std::move(request), deadline);
-  return when_caught_up<core::Page<core::Song>>(
-      catch_up_, deadline,
-      [this, request = std::move(request), deadline] { return local_.songs(request, deadline); });
+  if (request.without_album && !catch_up_.is_filling())
+    co_return co_await local_.songs(std::move(request), deadline);
+  const std::function read = [&] { return local_.songs(request, deadline); };
+  KADENZA_CO_TRY(auto page, co_await when_caught_up(catch_up_, deadline, read));
+  // Apps sync in the stable order, and would drop the downloads of ids that come and go.
+  if (!request.grouped || request.order == core::SongListRequest::Order::kStable) co_return page;
+  for (auto& song : page.items) {
+    if (song.source) co_await prefer_available(local_, *replicator_, song, deadline);
+  }
+  co_return page;
 }
+
 Task<Result<core::Page<core::Album>>> DistributedLibrary::albums(core::AlbumListRequest request,
                                                                  core::Deadline deadline) {
   return when_caught_up<core::Page<core::Album>>(
@@ -294,7 +329,14 @@ Task<Result<core::Page<core::Genre>>> DistributedLibrary::genres(core::PageReque
 }
 Task<Result<core::LookupResult>> DistributedLibrary::lookup(core::LookupRequest request,
                                                             core::Deadline deadline) {
-  if (catch_up_.has_rows()) co_return co_await local_.lookup(std::move(request), deadline);
+  if (catch_up_.has_rows()) {
+    const bool grouped = request.grouped;
+    KADENZA_CO_TRY(auto all, co_await local_.lookup(std::move(request), deadline));
+    for (auto& song : all.songs) {
+      if (grouped && song && song->source) co_await prefer_available(local_, *replicator_, *song, deadline);
+    }
+    co_return all;
+  }
   KADENZA_CO_TRY(auto found, co_await local_.lookup(request, deadline));
   KADENZA_CO_TRY(const bool complete, co_await knows_all(local_.rows(), request, found));
   if (complete) co_return found;
@@ -352,10 +394,15 @@ Task<Result<std::shared_ptr<const core::Groups>>> DistributedLibrary::groups(cor
 }
 
 Task<Result<core::AlbumDetail>> DistributedLibrary::grouped_album(core::AlbumId id, core::Deadline deadline) {
-  return when_caught_up<core::AlbumDetail>(catch_up_, deadline, [this, id, deadline] {
+  const std::function read = [&] {
     return local_.available_album(id, std::bind_front(&replication::Replicator::is_offline, replicator_),
                                   deadline);
-  });
+  };
+  KADENZA_CO_TRY(auto album, co_await when_caught_up(catch_up_, deadline, read));
+  for (auto& song : album.songs) {
+    if (song.source) co_await prefer_available(local_, *replicator_, song, deadline);
+  }
+  co_return album;
 }
 
 Task<Result<core::ArtistDetail>> DistributedLibrary::grouped_artist(core::ArtistId id,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Lists, albums, artists, genres, search.
 #include <array>
+#include <span>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -8,6 +10,7 @@
 #include "core/grouped_search.hpp"
 #include "core/identity.hpp"
 #include "core/name_cursor.hpp"
+#include "core/song_editor.hpp"
 #include "views/answer.hpp"
 #include "views/grouping.hpp"
 #include "views/handlers.hpp"
@@ -96,6 +99,22 @@ core::Result<core::AlbumListRequest> album_list(const Request& request) {
   return list;
 }
 
+/// The known owners of each version, with everybody who added one of its songs.
+core::Task<core::Collections> with_uploaders(Environment& environment, Request& request,
+                                             const core::AlbumDetail& group,
+                                             const core::Collections& collections) {
+  core::Collections known;
+  for (const auto& version : group.versions) {
+    auto owners = collections.owners_of(version.album, *request.principal);
+    const auto own = co_await environment.library.album(version.album.id, request.deadline);
+    for (const auto& song : own ? std::span(own->songs) : std::span<const core::Song>())
+      owners.emplace(core::owner_name(song.owner));
+    owners.erase("");
+    for (const auto& owner : owners) known.folders.push_back({owner, true, std::vector(1, version.album.id)});
+  }
+  co_return known;
+}
+
 core::Result<core::ArtistListRequest> artist_list(const Request& request) {
   core::ArtistListRequest list;
   KADENZA_TRY(list.page, page_of(request));
@@ -169,7 +188,8 @@ core::Task<Response> get_album(Environment& environment, Request& request) {
     const auto group = co_await environment.library.grouped_album(*id, request.deadline);
     if (!group) co_return problem(group.error());
     const auto collections = co_await collections_of(environment);
-    co_return json_response(to_json(*group, *collections, *request.principal));
+    const auto owners = co_await with_uploaders(environment, request, *group, *collections);
+    co_return json_response(to_json(*group, owners, *request.principal));
   }
   const auto album = co_await environment.library.album(*id, request.deadline);
   co_return answer(album);

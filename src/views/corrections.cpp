@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/grouped_search.hpp"
 #include "core/identity.hpp"
 #include "core/loudness.hpp"
 #include "core/lyrics.hpp"
@@ -229,7 +230,9 @@ core::Result<core::PageRequest> cursor_page_of(const Request& request) {
 core::Task<Response> get_song_lyrics(Environment& environment, Request& request) {
   const auto id = id_argument<core::SongId>(request, "song");
   if (!id) co_return problem(id.error());
-  const auto text = co_await environment.library.lyrics(*id, request.deadline);
+  const auto song = co_await core::copy_with(&core::Song::lyrics, environment.library, *id, request.deadline);
+  if (!song) co_return problem(song.error());
+  const auto text = co_await environment.library.lyrics(song->id, request.deadline);
   if (!text) co_return problem(text.error());
   const auto lyrics = core::parse_lyrics(*text);
   JsonWriter json;

@@ -6,6 +6,7 @@
 #include "core/amendments.hpp"
 #include "core/artist_picture.hpp"
 #include "core/date_added.hpp"
+#include "core/grouped_search.hpp"
 #include "views/answer.hpp"
 #include "views/attachment.hpp"
 #include "views/handlers.hpp"
@@ -155,11 +156,12 @@ core::Task<Response> get_cover(Environment& environment, Request& request) {
   if (!id) co_return problem(id.error());
   const auto pixels = request.number("size", 0, kCoverPixelsMax, 0);
   if (!pixels) co_return problem(pixels.error());
-  const auto song = co_await environment.library.song(*id, request.deadline);
+  const auto song = co_await core::copy_with(&core::Song::cover, environment.library, *id, request.deadline);
   if (!song) co_return problem(song.error());
   if (!song->cover) co_return problem({core::Errc::kNotFound, "The song has no cover."});
 
-  co_return co_await picture_response(environment, request, *id, *song->cover, *pixels, last_modified(*song));
+  co_return co_await picture_response(environment, request, song->id, *song->cover, *pixels,
+                                      last_modified(*song));
 }
 
 core::Task<Response> get_artist_picture(Environment& environment, Request& request) {

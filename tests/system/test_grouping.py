@@ -36,10 +36,11 @@ def app_albums(app):
 @pytest.fixture
 def friends(new_node, tmp_path):
     """Scans the folders `ana` and `bob`, each on its owner's node."""
-    def start():
-        users = []
-        for name, node in zip(("ana", "bob"), Cluster(new_node).grow(2)):
-            users.append(User.create(node, name, "uploader"))
+    def start(role="uploader", backup=True):
+        users, cluster = [], Cluster(new_node)
+        cluster.add(*([] if backup else ["--capacity", "1"]))
+        for name, node in zip(("ana", "bob"), cluster.grow(2)):
+            users.append(User.create(node, name, role))
             wait_same(users)
             wait_until(lambda: "problem" not in folder(node, "add", tmp_path / name, "--owner", name), "a scan")  # noqa: B023
         wait_same(users)
@@ -79,14 +80,17 @@ def test_an_album_that_both_own_is_listed_and_played_once(friends, tmp_path):
     assert ana.items("/me/songs") == []
 
 
-@pytest.mark.parametrize("how", ["tagger", "player"])
+@pytest.mark.parametrize("how", ["tagger", "album", "songs"])
 def test_correcting_a_spelling_keeps_both_copies_and_plays_one(friends, tmp_path, how):
     rip(tmp_path / "ana", "Björk", "Tides")
     paths = rip(tmp_path / "bob", "Bjork", "Tides", seconds=5)
     ana, bob = friends()
     his = [song for song in bob.items("/songs") if song["artist"] == "Bjork"]
-    if how == "player":
+    if how == "album":
         bob.do("PATCH", f"/albums/{his[0]['album_id']}", {"artist": "Björk"})
+    elif how == "songs":
+        for song in his:
+            bob.do("PATCH", f"/songs/{song['id']}", {"artist": "Björk"})
     else:
         for path in paths:
             collection.retag(path, artist="Björk")
@@ -96,18 +100,43 @@ def test_correcting_a_spelling_keeps_both_copies_and_plays_one(friends, tmp_path
     assert [album["song_count"] for album in ana.items("/albums")] == [3, 3]
 
 
-def test_a_second_copy_adds_genres_and_lyrics_and_is_not_new_to_its_owner(friends, tmp_path):
-    first, second = rip(tmp_path / "ana", "Anvils", "Tides", 2, genre="Folk", year=1999)
-    worded, lossless = rip(tmp_path / "bob", "Anvils", "Tides", 2, genre="Rock", year=2011)
+@pytest.mark.parametrize("role", ["uploader", "admin"])
+def test_a_second_copy_adds_genres_and_lyrics_and_is_not_new_to_its_owner(friends, tmp_path, role):
+    first, second = rip(tmp_path / "ana", "Anvils", "Tides", 2, genre="Folk")
+    worded, lossless = rip(tmp_path / "bob", "Anvils", "Tides", 2, genre="Rock")
     collection.add_frames(worded, USLT(encoding=3, lang="eng", text="Some words"))
-    collection.retag(collection.convert(second, lossless.with_suffix(".flac")), genre="Rock", date="2011")
+    collection.retag(collection.convert(second, lossless.with_suffix(".flac")), genre="Rock", composer="Ben")
     lossless.unlink()
-    ana, bob = friends()
+    cover = collection.picture(first.with_name("cover.jpg"), "red")
+    ana, bob = friends(role)
     wait_until(lambda: [song["genres"] for song in ana.items("/songs")] == [["Folk", "Rock"]] * 2, "the genres add up")
-    assert [song["year"] for song in ana.items("/songs")] == [1999] * 2
+    assert not any(song["composers"] for song in ana.items("/songs"))
     assert "Some words" in str(collection.lyrics(bob.node, collection.songs(bob.node)[first.stem]))
     wait_until(lambda: bob.items("/me/unplayed-albums") == [], "his folder counts as his")
     assert ana.request("GET", "/people/bob").status_code == 404, "his folder is not browsable"
+
+    collection.retag(lossless.with_suffix(".flac"), genre="Indie")
+    collection.retag(first, genre="Blues")
+    for user in (bob, ana):
+        folder(user.node, "scan")
+    wait_until(lambda: {"Folk", "Indie"} <= set(collection.songs(ana.node)[second.stem]["genres"]), "his retag arrives")
+    songs = collection.songs(ana.node)
+    assert songs[first.stem]["genres"] == ["Blues", "Rock"] and collection.cover(ana.node, songs[second.stem]) == cover
+
+
+def test_a_track_has_any_copys_lyrics_and_cover_and_plays_while_a_friend_is_off(friends, tmp_path):
+    [hers], [his] = rip(tmp_path / "ana", "Björk", "Tides", 1), rip(tmp_path / "bob", "Bjork", "Tides", 1)
+    collection.add_frames(hers, USLT(encoding=3, lang="eng", text="Some words"))
+    cover = collection.picture(hers.with_name("cover.jpg"), "red")
+    collection.convert(his, his.with_suffix(".flac"))
+    his.unlink()
+    ana, bob = friends(backup=False)
+    [song] = ana.items("/songs", grouped="true")
+    assert song["format"] == "flac" and song["cover_hash"] and collection.cover(ana.node, song) == cover
+    assert "Some words" in str(collection.lyrics(ana.node, song))
+    bob.node.kill()
+    wait_until(lambda: ana.node.audio(ana.items("/songs", grouped="true")[0]["id"]).ok, "her copy plays")
+    assert [one["format"] for one in ana.get("/search", q="harbour", grouped="true")["songs"]] == ["mp3"]
 
 
 def test_a_first_scan_dates_albums_by_their_files(friends, tmp_path):

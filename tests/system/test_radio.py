@@ -68,6 +68,26 @@ def test_a_node_without_audio_plays_what_sounds_alike(world):
     assert all(one["artist"] != other["artist"] for one, other in itertools.pairwise(queue[:18]))
 
 
+def test_an_app_that_does_not_scrobble_gets_no_loop(world):
+    queue = world.songs[:1]
+    for _ in range(12):
+        queue += world.app.getSimilarSongs2(id=queue[-1]["id"], count=1)["similarSongs2"]["song"]
+    assert len(set(ids(queue))) == 13
+
+
+def test_a_friends_mix_has_their_loose_songs_and_none_of_mine(new_node):
+    node = new_node(standalone=True)
+    ana, bob = (User.create(node, name, "uploader") for name in ("ana", "bob"))
+    for number, (user, album) in enumerate([(ana, "Big"), (ana, None), (ana, None), (bob, "Big")]):
+        assert user.request("POST", "/songs", data=mp3.tune(number, title=f"Tune {number}", artist="Band", album=album)).ok
+    mixes = bob.items("/me/mixes")
+    assert sorted(song["title"] for song in mixes[0]["songs"]) == ["Tune 0", "Tune 1", "Tune 2"]
+    bob.play(collection.songs(node)["Tune 3"], int(time.time() * 1000))
+    assert set(ids(mixes)) < set(ids(bob.items("/me/mixes"))), "a first play adds a mix, and removes none"
+    bob.do("PATCH", "/me/profile", {"name": "Ana"})
+    assert [one["name"] for one in ana.items("/people")] == ["ana", "Ana (bob)"]
+
+
 def test_a_path_joins_two_songs(world):
     first, last = world.songs[0]["id"], world.songs[-1]["id"]
     matches = world.app.findSonicPath(startSongId=first, endSongId=last, count=6)["sonicMatch"]
@@ -132,6 +152,7 @@ def test_seasonal_music_and_spoken_word_need_such_a_seed(new_node):
 
     assert [song["title"] for song in autoplay(ana, songs["Blue"], 6)] == ["Blue", "Green"] * 3
     assert titles("/me/shuffle") == {"Blue", "Green"}
+    assert {song["genre"] for song in new_app(node, "eva").getRandomSongs()["randomSongs"]["song"]} == {"Jazz"}
     assert titles(f"/songs/{songs['Sleigh']['id']}/similar") == {"Bells", "Blue", "Green"}
     assert ana.items(f"/artists/{songs['Blue']['artist_id']}/top", played="true") == []
     ana.do("PATCH", "/me/profile", {"skipped_genres": ["jazz"]})

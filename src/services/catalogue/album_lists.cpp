@@ -147,8 +147,10 @@ Result<bool> offer(Connection& connection, PageFiller<Album>& filler, const Albu
                    Album album, const Cursor& here) {
   std::optional<Album> shown = std::move(album);
   if (request.grouped) {
-    KADENZA_TRY(shown, listed_once(connection, std::move(*shown),
-                                   [&request](const Album& other) { return is_in_list(other, request); }));
+    KADENZA_TRY(shown, listed_once(
+                           connection, std::move(*shown),
+                           [&request](const Album& other) { return is_in_list(other, request); },
+                           request.order == Order::kYear));
   }
   shown ? filler.take(std::move(*shown), here) : filler.pass_over(here);
   return shown.has_value();

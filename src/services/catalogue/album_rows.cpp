@@ -145,7 +145,7 @@ std::int64_t AlbumRows::create(const StoredSong& song, const core::AlbumId& id, 
         position, writing_.change, id, std::int32_t{core::shard_of(id)}, tags.album, artist, listed,
         core::artist_id(artist), std::span(key), std::span(no_texts), tags.album_sort,
         tags.musicbrainz_release, std::int32_t{tags.compilation}, tags.original_date, tags.album_version,
-        added_by, title_fold(tags.album), name_fold(artist))
+        added_by, title_fold(tags.album, artist), album_artist_fold(artist))
       .run();
   writing_.note_written(RowKind::kAlbum, position);
   Query(writing_.connection, "INSERT INTO album_artists VALUES (?1, ?2)", listed, position).run();
@@ -249,7 +249,7 @@ void AlbumRows::save(std::int64_t album, const Facts& facts) {
         "artist_names = ?3, original_date = ?4, album_version = ?5, added_by = ?6, title_fold = ?7, "
         "artist_fold = ?8, release_type = ?9 WHERE position = ?1",
         album, facts.artists.front(), std::span(artist_names), facts.original_date, facts.version,
-        facts.added_by, title_fold(facts.title), name_fold(facts.artist_name),
+        facts.added_by, title_fold(facts.title, facts.artist_name), album_artist_fold(facts.artist_name),
         static_cast<std::int32_t>(facts.type))
       .run();
   Query(writing_.connection,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/blocking.hpp"
+#include "core/log.hpp"
 #include "rules/ingest/text.hpp"
 #include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
@@ -68,6 +69,12 @@ void ScanProgress::record(SeenFile file, const core::Error& error) {
   (has_audio_name(file.path) ? refused : results.files).push_back(std::move(file));
 }
 
+void ScanProgress::note_new_song(const core::UploadOutcome& outcome, const SeenFile& file) {
+  const core::WallTime modified(std::chrono::milliseconds(file.stamp.modified_ns / 1'000'000));
+  if (outcome.added && walk.is_first() && time - modified > std::chrono::hours(1))
+    dates.push_back({outcome.song.id, modified});
+}
+
 void ScanProgress::record_unsettled(SeenFile file) {
   ++folder.counts.unsettled;
   unsettled.emplace(rules::ingest::folder_of(file.path));
@@ -121,6 +128,12 @@ Task<Result<void>> ScanProgress::mark_deleted(std::string path) {
 
 Task<Result<void>> ScanProgress::checkpoint() {
   const auto changes = std::exchange(results, {});
+  if (!dates.empty()) {
+    const auto dated = co_await folder.context.library.editor()->set_dates_added(
+        std::exchange(dates, {}), owner, false, folder.context.deadline());
+    if (!dated)
+      core::log::info("{}: some songs count as added today: {}", folder.settings.path, dated.error().detail);
+  }
   KADENZA_CO_TRY_VOID(co_await folder.context.referenced_songs.flush());
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
   auto write = [this, &changes] { return folder.cache.apply(changes); };

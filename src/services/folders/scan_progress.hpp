@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/semaphore.hpp"
+#include "core/song_editor.hpp"
 #include "services/folders/damage.hpp"
 #include "services/folders/folder_state.hpp"
 #include "services/folders/walk.hpp"
@@ -40,6 +41,7 @@ struct ScanProgress {
   std::vector<file_lists::Version> replaced_suspects = {};
   std::map<std::string, std::string> moved = {};  ///< the new path of each vanished file that was found again
   std::optional<core::Error> failure = {};        ///< the last one that a retry may fix
+  std::vector<core::DateAdded> dates = {};        ///< of the songs that a first scan has created
   /// Bounds the files that are read at once, and their megabytes: a spinning disk is slow with many.
   core::Semaphore reading{48};
   bool restoring = folder.restoring;  ///< a restore was writing at some time during the walk
@@ -49,6 +51,8 @@ struct ScanProgress {
   bool is_settled(const SeenFile& file) const;
   void record(SeenFile file, const core::Error& error);
   void record_unsettled(SeenFile file);
+  /// A first scan dates a new song by its file, so that a whole collection does not count as recently added.
+  void note_new_song(const core::UploadOutcome& outcome, const SeenFile& file);
 
   /// Replaces the entry at `path` with `successor`, and passes the old version to supersede().
   core::Task<core::Result<void>> retire(std::string path, rules::ingest::KnownFile successor);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <unordered_set>
@@ -44,6 +45,11 @@ Recommender::List<std::string> Recommender::collectors(const core::Collections& 
                                                        Deadline deadline) {
   KADENZA_CO_TRY(const auto totals, co_await parts_.library.totals(deadline));
   std::set<std::string> names(totals.contributors.begin(), totals.contributors.end());
+  const std::function add_owners = [&] {
+    names.merge(index_.owners());
+    return std::vector<SongIndex::Hit>();
+  };
+  KADENZA_CO_TRY_VOID(co_await with_index(add_owners, deadline));
   for (const auto& folder : collections.folders) {
     if (folder.browsable) names.insert(folder.owner);
   }

@@ -44,9 +44,12 @@ class Recommender::MixMaker {
     for (const auto& seed : seeds_) {
       if (mixes_.size() < kAroundMixes) KADENZA_CO_TRY_VOID(co_await add_around("around", seed));
     }
+    // A listener's first plays add mixes, and remove none.
+    const auto wanted = kMixesMin + (taste_.first_day ? mixes_.size() : 0);
+    if (taste_.first_day) artists_.clear();
     KADENZA_CO_TRY_VOID(co_await add_friends(collections));
     KADENZA_CO_TRY_VOID(co_await add_forgotten());
-    if (mixes_.size() < kMixesMin) KADENZA_CO_TRY_VOID(co_await add_discoveries());
+    if (mixes_.size() < wanted) KADENZA_CO_TRY_VOID(co_await add_discoveries(wanted));
     co_return std::move(mixes_);
   }
 
@@ -56,7 +59,7 @@ class Recommender::MixMaker {
   }
 
   Search search(std::vector<Song> seeds = {}) const {
-    auto made = search_for(listener_, audience_, std::move(seeds), kMixSongs, salt_ + mixes_.size());
+    auto made = search_for(listener_, audience_, std::move(seeds), kMixSongs, salt_);
     made.uses_taste = false;
     return made;
   }
@@ -83,9 +86,10 @@ class Recommender::MixMaker {
   }
 
   Done add_around(const char* kind, const Song& seed) {
-    const auto near = search(std::vector(1, seed));
+    auto near = search(std::vector(1, seed));
+    near.query.salt = shuffled_rank(seed.id, salt_);
     KADENZA_CO_TRY(auto found, co_await owner_.candidates(listener_, near));
-    auto songs = pick(std::move(found), std::span(&seed, 1), kMixSongs - 1, salt_);
+    auto songs = pick(std::move(found), std::span(&seed, 1), kMixSongs - 1, near.query.salt);
     songs.insert(songs.begin(), seed);
     add(kind, seed.tags.main_artist(), std::move(songs));
     co_return core::Result<void>();
@@ -120,6 +124,8 @@ class Recommender::MixMaker {
     for (std::size_t i = 0; i == 0 || i < seeds_.size(); ++i) {
       auto near = seeds_.empty() ? search() : search(std::vector(1, seeds_[i]));
       near.query.albums = albums;
+      near.query.added_by = name;
+      near.query.not_added_by = listener_.who.user;
       near.exclude([this](const core::SongId& id) { return taste_.played.contains(id); });
       KADENZA_CO_TRY(auto found, co_await owner_.candidates(listener_, near));
       std::ranges::move(found, std::back_inserter(all));
@@ -137,11 +143,11 @@ class Recommender::MixMaker {
     co_return core::Result<void>();
   }
 
-  Done add_discoveries() {
+  Done add_discoveries(std::size_t wanted) {
     const auto any = search();
     KADENZA_CO_TRY(const auto found, co_await owner_.candidates(listener_, any));
     for (const auto& one : found) {
-      if (mixes_.size() < kMixesMin && artists_.insert(artist_key(one.song)).second)
+      if (mixes_.size() < wanted && artists_.insert(artist_key(one.song)).second)
         KADENZA_CO_TRY_VOID(co_await add_around("discover", one.song));
     }
     co_return core::Result<void>();

@@ -35,7 +35,7 @@ constexpr std::size_t kPlaysConsidered = 5'000, kTiedSongsMax = 200;
 /// For what may need other nodes. A radio does without it rather than wait.
 constexpr auto kEvidenceTimeout = std::chrono::seconds(2);
 constexpr auto kJustHeard = std::chrono::hours(6);
-constexpr std::size_t kJustHeardMax = 150;
+constexpr std::size_t kJustHeardMax = 300;
 /// Albums and artists are ranked by their best few songs among so many.
 constexpr std::size_t kResemblingSongs = 240, kSongsPerItem = 3;
 
@@ -138,11 +138,38 @@ Task<void> Recommender::add_ties(const Listener& listener, Search& search) {
   }
 }
 
+/// A request continues the last radio if its seed is that one's first song or one of its last.
+Recommender::List<Song> Recommender::radio(const Audience& audience, core::RadioRequest request,
+                                           Deadline deadline) {
+  const bool remembers = request.heard.empty() && request.seed.kind == core::ItemKind::kSong;
+  if (remembers) {
+    const SongId seed{request.seed.id.bytes};
+    const auto last = last_radios_.get(audience.who.key()).value_or(LastRadio());
+    const auto at = std::ranges::find(last.served, seed);
+    if (at != last.served.end() && (at == last.served.begin() || last.served.end() - at <= 3)) {
+      const auto earlier = std::span(last.heard).last(std::min(last.heard.size(), kJustHeardMax));
+      request.heard.assign(earlier.begin(), earlier.end());
+      request.heard.insert(request.heard.end(), last.served.begin(), at);
+    }
+    request.heard.push_back(seed);
+  }
+  KADENZA_CO_TRY(auto songs, co_await choose_radio(audience, request, deadline));
+  if (remembers) {
+    LastRadio last;
+    last.heard = std::move(request.heard);
+    // After a short list the library is exhausted, and the next radio starts afresh.
+    if (songs.size() == request.limit)
+      std::ranges::transform(songs, std::back_inserter(last.served), &Song::id);
+    last_radios_.put(audience.who.key(), std::move(last));
+  }
+  co_return songs;
+}
+
 /// If nothing is left, the rules yield in steps: the older half of what was heard is forgotten again and
 /// again, with an album's or playlist's own songs counting as the oldest. At last, only the song that plays
 /// now is excluded.
-Recommender::List<Song> Recommender::radio(const Audience& audience, core::RadioRequest request,
-                                           Deadline deadline) {
+Recommender::List<Song> Recommender::choose_radio(const Audience& audience, core::RadioRequest request,
+                                                  Deadline deadline) {
   KADENZA_CO_TRY(const auto listener, co_await listener_of(audience.who, deadline));
   KADENZA_CO_TRY(auto seeds, co_await seed_songs(listener, request.seed));
   auto search = search_for(listener, audience, seeds, request.limit, ++salt_);

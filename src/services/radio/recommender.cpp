@@ -7,7 +7,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -61,30 +60,25 @@ void Recommender::Search::exclude(std::function<bool(const core::SongId&)> exclu
 
 Recommender::Search Recommender::search_for(const Listener& listener, const Audience& audience,
                                             std::vector<Song> seeds, std::size_t limit, std::uint64_t salt) {
-  const GenreList skipped(audience.skipped_genres);
-  const auto all_or_drop = [&](const auto& test) {
-    const bool all = !seeds.empty() && std::ranges::all_of(seeds, test);
-    if (!all) std::erase_if(seeds, test);
-    return all;
-  };
-  const bool spoken = all_or_drop([](const Song& song) { return is_spoken_word(song.tags); });
+  const auto is_spoken = [](const Song& song) { return is_spoken_word(song.tags); };
+  const bool spoken = !seeds.empty() && std::ranges::all_of(seeds, is_spoken);
+  if (!spoken) std::erase_if(seeds, is_spoken);
+  std::vector<Style> styles(seeds.size());
+  std::ranges::transform(seeds, styles.begin(), style_of, &Song::tags);
   auto genres = audience.skipped_genres;
-  if (all_or_drop([&](const Song& song) { return skipped.matches(style_of(song.tags)); })) {
-    std::set<Style> styles;
-    for (const auto& song : seeds) styles.insert(style_of(song.tags));
-    std::erase_if(genres, [&](const auto& genre) {
-      return std::ranges::none_of(styles, std::bind_front(&GenreList::matches, GenreList({genre})));
-    });
-  } else {
-    genres.clear();
-  }
+  std::erase_if(genres, [&](const auto& genre) {
+    return 2 * std::ranges::count_if(styles, std::bind_front(&GenreList::matches, GenreList({genre}))) >
+           std::ssize(styles);
+  });
+  const GenreList skipped(genres);
+  std::erase_if(seeds, [&](const Song& song) { return skipped.matches(style_of(song.tags)); });
 
   Search search;
   search.profile = profile_of(seeds);
   auto& query = search.query;
   query.seeds.assign(search.profile.songs.begin(), search.profile.songs.end());
-  query.allows_style = [spoken, skipped, wanted = GenreList(genres)](const Style& style) {
-    return (spoken || !style.spoken) && (!skipped.matches(style) || wanted.matches(style));
+  query.allows_style = [spoken, skipped](const Style& style) {
+    return (spoken || !style.spoken) && !skipped.matches(style);
   };
   query.allows = [&listener](const core::SongId& id) {
     return listener.groups->lead(id) == id && listener.mine->of(core::ItemRef::of(id)).rating != 1;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/groups.hpp"
+#include "core/lru_cache.hpp"
 #include "core/recommendations.hpp"
 #include "core/semaphore.hpp"
 #include "services/listeners/stored_listeners.hpp"
@@ -83,12 +84,19 @@ class Recommender final : public core::Recommendations {
 
     void exclude(std::function<bool(const core::SongId&)> excluded);
   };
+  /// A listener's last radio, for apps that cannot say what they have queued.
+  struct LastRadio {
+    std::vector<core::SongId> heard, served;
+  };
+  static constexpr std::size_t kLastRadios = 256;
   class MixMaker;
 
   core::Task<core::Result<Listener>> listener_of(core::Principal who, Deadline deadline);
-  /// Sized for `limit` picks. Spoken word and skipped genres are eligible only if all seeds are such.
+  /// Sized for `limit` picks. Spoken word is eligible if all seeds are such, and a skipped genre if most have
+  /// it.
   static Search search_for(const Listener& listener, const Audience& audience, std::vector<Song> seeds,
                            std::size_t limit, std::uint64_t salt);
+  List<Song> choose_radio(const Audience& audience, core::RadioRequest request, Deadline deadline);
   List<Song> seed_songs(const Listener& listener, core::ItemRef seed);
   /// Adds the songs that credits, playlists and plays tie to the seeds.
   core::Task<void> add_ties(const Listener& listener, Search& search);
@@ -106,6 +114,7 @@ class Recommender final : public core::Recommendations {
 
   const Parts parts_;
   std::atomic<std::uint64_t> salt_;
+  core::LruCache<std::string, LastRadio> last_radios_{kLastRadios};
   core::Semaphore index_turn_{1};  // guards the one below
   SongIndex index_;
 };

@@ -38,8 +38,9 @@ constexpr auto kSpokenGenreParts = std::to_array<std::string_view>(
 constexpr auto kSpokenGenres =
     std::to_array<std::string_view>({"book", "books", "comedy", "humor", "humour", "poetry", "news", "talk"});
 /// In a genre, an album or a title: most Christmas albums have a genre such as Jazz.
-constexpr auto kChristmasWords = std::to_array<std::string_view>(
-    {"christmas", " xmas", "x-mas", "navidad", "navide", "villancico", "weihnacht", "de noël", "di natale"});
+constexpr auto kChristmasWords =
+    std::to_array<std::string_view>({"christmas", " xmas", "x-mas", "navidad", "navide", "villancico",
+                                     "weihnacht", "de noël", "|noel|", "|holidays|", "di natale"});
 constexpr auto kChapterWords =
     std::to_array<std::string_view>({"chapter ", "capítulo ", "capitulo ", "kapitel ", "chapitre ",
                                      "capitolo ", "глава ", "episode ", "episodio "});
@@ -135,7 +136,8 @@ bool is_spoken_word(const core::Tags& tags) {
   if (album.contains("abridged)") || album.contains("audiobook")) return true;
   const auto title = core::normalise(tags.title);
   return std::ranges::any_of(kChapterWords, [&](auto word) {
-    return genres.empty() ? title.contains(word) : has_numbered(title, word);
+    return has_numbered(title, word) ||
+           (genres.empty() && title.contains(word) && !title.contains(std::string(word) + '('));
   });
 }
 
@@ -178,7 +180,7 @@ Style style_of(const core::Tags& tags) {
   Style style{.spoken = is_spoken_word(tags)};
   for (const auto& genre : tags.genres)
     style.genres += fmt::format("{}|{}|", genre_words(genre), core::fold_name(genre));
-  const auto text = style.genres + core::lower_ascii(fmt::format(" {} {}", tags.album, tags.title));
+  const auto text = style.genres + ' ' + core::normalise(tags.album + ' ' + tags.title);
   if (std::ranges::any_of(kChristmasWords, [&](auto word) { return text.contains(word); }))
     style.genres += " christmas |christmas|";
   return style;
@@ -204,7 +206,9 @@ std::string version_key(const core::Song& song) {
   std::string_view title = song.tags.title;
   for (const std::string_view opening : {" - ", "[", "("}) {
     const auto at = title.rfind(opening);
-    if (at != std::string_view::npos && at > 0 && core::variant_marks(title.substr(at)) != 0)
+    if (at != std::string_view::npos && at > 0 &&
+        (core::variant_marks(title.substr(at)) != 0 ||
+         has_numbered(core::lower_ascii(title.substr(at)), "take ")))
       title = title.substr(0, at);
   }
   const auto folded = core::fold_title(title);

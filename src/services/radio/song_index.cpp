@@ -17,6 +17,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/song_editor.hpp"
+
 namespace kadenza::services::radio {
 namespace {
 
@@ -111,6 +113,10 @@ void SongIndex::apply(const core::SongChanges& changes) {
         .album = album_hash(song.album_id().value_or(core::AlbumId())),
         .style = styles_.try_emplace(style_of(song.tags), static_cast<std::uint32_t>(styles_.size()))
                      .first->second,
+        .owner = owners_
+                     .try_emplace(std::string(core::owner_name(song.owner)),
+                                  static_cast<std::uint32_t>(owners_.size()))
+                     .first->second,
         .state = State::kUnread};
     free_entries_.pop_back();
   }
@@ -178,6 +184,18 @@ bool SongIndex::update_sounds(library::SoundStore& store) {
   return complete_;
 }
 
+std::set<std::string> SongIndex::owners() const {
+  std::vector<bool> has_songs(owners_.size());
+  for (const auto& entry : entries_) {
+    if (entry.state != State::kEmpty) has_songs[entry.owner] = true;
+  }
+  std::set<std::string> names;
+  for (const auto& [name, index] : owners_) {
+    if (has_songs[index]) names.insert(name);
+  }
+  return names;
+}
+
 std::vector<SongIndex::Entry*> SongIndex::entries_of(const std::vector<core::SongId>& ids) {
   std::vector<Entry*> found;
   if (ids.empty()) return found;
@@ -229,9 +247,14 @@ std::vector<SongIndex::Hit> SongIndex::find(const Query& query) {
     allowed[index] = query.allows_style(style);
     related[index] = query.genres.matches(style);
   }
+  const auto index_of = [this](const std::string& name) {
+    return owners_.contains(name) ? owners_.at(name) : UINT32_MAX;
+  };
+  const auto wanted = index_of(query.added_by), unwanted = index_of(query.not_added_by);
   const auto is_eligible = [&](const Entry& entry) {
     return entry.state != State::kEmpty && allowed[entry.style] &&
-           (!query.albums || albums.contains(entry.album)) &&
+           (!query.albums || (entry.owner == wanted && entry.album == 0) ||
+            (entry.owner != unwanted && albums.contains(entry.album))) &&
            !(query.other_artists && artists.contains(entry.artist));
   };
 

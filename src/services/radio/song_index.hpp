@@ -7,6 +7,8 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -37,8 +39,10 @@ class SongIndex {
     std::function<bool(const Style&)> allows_style = [](const Style&) { return true; };
     /// Only asked about songs that would be taken, so it may be slow.
     std::function<bool(const core::SongId&)> allows = [](const core::SongId&) { return true; };
-    std::optional<std::vector<core::AlbumId>> albums;  ///< only songs of these
-    bool other_artists = false;                        ///< none by the seeds' artists
+    std::optional<std::vector<core::AlbumId>>
+        albums;                          ///< only songs of these, and those of `added_by` on none
+    std::string added_by, not_added_by;  ///< with `albums`
+    bool other_artists = false;          ///< none by the seeds' artists
 
     std::size_t nearest = 0;
     std::size_t per_artist = SIZE_MAX;  ///< among the nearest
@@ -57,6 +61,8 @@ class SongIndex {
   /// To be called after apply(). Returns whether every song has been analysed.
   bool update_sounds(library::SoundStore& store);
 
+  /// The users who added a song.
+  std::set<std::string> owners() const;
   /// Each song once, with the nearest first and in order.
   std::vector<Hit> find(const Query& query);
   /// Up to `steps` songs between the two, followed by `to`.
@@ -70,8 +76,8 @@ class SongIndex {
     core::SoundKey key = 0;
     core::SoundKey file_key = 0;          ///< old records lack the hash of their packets
     std::uint32_t artist = 0, album = 0;  ///< hashes
-    std::uint32_t style = 0;
-    float radius = 0;  ///< 0 until it is needed
+    std::uint32_t style = 0, owner = 0;   ///< indexes
+    float radius = 0;                     ///< 0 until it is needed
     State state = State::kEmpty;
     Point point{};
   };
@@ -92,6 +98,7 @@ class SongIndex {
   std::array<std::vector<std::pair<std::uint32_t, std::uint32_t>>, 2048> slots_;
   std::vector<std::uint32_t> free_entries_;
   std::map<Style, std::uint32_t> styles_;
+  std::map<std::string, std::uint32_t> owners_;
   SoundSpace space_;
   std::uint64_t last_change_ = 0;
   library::SoundStore::Cursor cursor_;

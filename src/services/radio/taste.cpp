@@ -77,6 +77,10 @@ Taste taste_of(const core::Annotations& mine, const core::Groups& groups, core::
   }
   taste.favourites = favourites.empty() ? lowest_ranked(today, kFirstDayFavourites)
                                         : lowest_ranked(favourites, kFavouritesMax);
+  taste.first_day = favourites.empty();
+  if (taste.first_day) {
+    for (const auto& one : plays) taste.played.insert(one.first);
+  }
   taste.forgotten = lowest_ranked(forgotten, kForgottenMax);
   return taste;
 }

@@ -16,8 +16,9 @@ struct Taste {
   /// In an order that changes with the salt, and favours what is starred, played often or played lately. On a
   /// listener's first day, it is the first few of that day.
   std::vector<core::ItemRef> favourites;
-  std::vector<core::SongId> forgotten;  ///< starred or often played, but not heard for two months
-  std::unordered_set<core::SongId> played;
+  std::vector<core::SongId> forgotten;      ///< starred or often played, but not heard for two months
+  std::unordered_set<core::SongId> played;  ///< on the first day, also since it began
+  bool first_day = false;
 };
 
 Taste taste_of(const core::Annotations& mine, const core::Groups& groups, core::WallTime day,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "core/identity.hpp"
 #include "core/text.hpp"
 #include "core/users.hpp"
 #include "views/grouping.hpp"
@@ -21,10 +23,22 @@
 namespace kadenza::views::listening {
 namespace {
 
-std::string display_name(const Environment& environment, const std::string& user) {
-  if (environment.users == nullptr) return user;
-  auto profile = environment.users->find(user).value_or(core::UserInfo()).profile;
-  return profile.try_emplace(core::kDisplayNameField, user).first->second;
+/// By user. A name that is also another's is followed by the user name.
+std::map<std::string, std::string> display_names(const Environment& environment,
+                                                 const std::set<std::string>& people) {
+  std::map<std::string, std::string> names;
+  std::map<std::string, std::set<std::string>> bearers;
+  for (const auto& user : people) {
+    auto profile = environment.users == nullptr
+                       ? core::Profile()
+                       : environment.users->find(user).value_or(core::UserInfo()).profile;
+    names[user] = profile.try_emplace(core::kDisplayNameField, user).first->second;
+    bearers[core::normalise(names[user])].insert(user);
+  }
+  for (auto& [user, name] : names) {
+    if (name != user && bearers[core::normalise(name)].size() > 1) name += fmt::format(" ({})", user);
+  }
+  return names;
 }
 
 /// Those whose user names the caller can see anyway.
@@ -46,8 +60,8 @@ Reply get_people(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto people, co_await known_people(environment, request));
   JsonWriter json;
   json.begin_object().key("items").begin_array();
-  for (const auto& user : people)
-    json.begin_object().member("user", user).member("name", display_name(environment, user)).end_object();
+  for (const auto& [user, name] : display_names(environment, people))
+    json.begin_object().member("user", user).member("name", name).end_object();
   co_return json_response(json.end_array().end_object().take());
 }
 
@@ -61,8 +75,9 @@ Reply get_person(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto albums, co_await environment.recommendations->compare(
                                         caller(request), user, *collections, request.deadline));
   JsonWriter json;
-  write_all(json.begin_object().member("user", user).member("name", display_name(environment, user)),
-            "recent", albums.recent);
+  write_all(
+      json.begin_object().member("user", user).member("name", display_names(environment, people).at(user)),
+      "recent", albums.recent);
   write_all(json.key("only_theirs").begin_object().member("total", albums.only_theirs_total), "items",
             albums.only_theirs);
   write_all(json.end_object().key("shared").begin_object().member("total", albums.shared_total), "items",

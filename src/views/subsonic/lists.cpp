@@ -102,7 +102,12 @@ Outcome get_random_songs(Call& call) {
   request.year_to = static_cast<std::uint16_t>(to);
   Window window;
   KADENZA_CO_TRY(window.count, call.count("size", 10));
-  KADENZA_CO_TRY(const auto songs, co_await list_songs(call, std::move(request), window));
+  // Without a filter, this is an app's Shuffle all.
+  const bool is_all = !request.genre && from == 0 && to == 0 && call.folders.empty();
+  const auto audience = audience_of(call.environment, call.who());
+  auto listing = is_all ? call.recommendations().shuffle(audience, window.count, call.deadline())
+                        : list_songs(call, std::move(request), window);
+  KADENZA_CO_TRY(const auto songs, co_await std::move(listing));
   call.out.object("randomSongs");
   write_songs(call, "song", songs);
   co_return core::Result<void>();

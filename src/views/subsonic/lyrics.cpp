@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "core/grouped_search.hpp"
 #include "core/identity.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/ids.hpp"
@@ -54,10 +55,11 @@ Outcome get_lyrics(Call& call) {
 
 Outcome get_lyrics_by_song_id(Call& call) {
   KADENZA_CO_TRY(const auto id, required_id<core::SongId>(call));
-  KADENZA_CO_TRY(const auto song, co_await call.library().song(id, call.deadline()));
+  KADENZA_CO_TRY(const auto song,
+                 co_await core::copy_with(&core::Song::lyrics, call.library(), id, call.deadline()));
   call.out.object("lyricsList").list("structuredLyrics");
   if (!song.lyrics) co_return core::Result<void>();
-  KADENZA_CO_TRY(const auto text, co_await call.library().lyrics(id, call.deadline()));
+  KADENZA_CO_TRY(const auto text, co_await call.library().lyrics(song.id, call.deadline()));
   const auto lyrics = core::parse_lyrics(text);
   call.out.item().set("lang", "und").set("synced", lyrics.synced);
   call.out.set("displayArtist", song.tags.artist).set("displayTitle", song.tags.title).list("line");

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "core/grouped_search.hpp"
 #include "views/handlers.hpp"
 #include "views/subsonic/archive.hpp"
 #include "views/subsonic/catalogue.hpp"
@@ -110,7 +111,8 @@ core::Task<core::Result<std::optional<core::SongId>>> cover_song(const Call& cal
   core::AlbumId album{item.id.bytes};
   if (item.kind == core::ItemKind::kSong) {
     const core::SongId id{item.id.bytes};
-    KADENZA_CO_TRY(const auto song, co_await call.library().song(id, call.deadline()));
+    KADENZA_CO_TRY(const auto song,
+                   co_await core::copy_with(&core::Song::cover, call.library(), id, call.deadline()));
     if (song.cover || !song.album_id()) co_return song.id;
     album = album_of(song);
   }

@@ -173,6 +173,7 @@ export async function probeAudio(song: api.Song, query: Query | null): Promise<'
   const response = await fetch(audioUrl(song, query), { headers: query ? {} : { Range: 'bytes=0-0' } }).catch(() => null);
   if (response?.status === 503) {
     const { message_id, message_args = [] } = (await problemOf(response)).problem;
+    if (message_id === 'library_folder_offline') return 'refused';
     return message_id === 'song_node_offline' ? { offlineNodes: serverText(message_args[0] ?? '') } : 'unreachable';
   }
   void response?.body?.cancel();

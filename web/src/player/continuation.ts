@@ -90,6 +90,8 @@ export class Continuation {
   constructor(
     private readonly read: () => queues.Queue,
     private readonly write: (queue: queues.Queue) => void,
+    /** Whether song after song fails, as when all similar ones are on an offline node. Any music is better then. */
+    private readonly isStuck = () => false,
   ) {}
 
   async refill(): Promise<void> {
@@ -119,7 +121,8 @@ export class Continuation {
   }
 
   async #appendRadio(after: number): Promise<void> {
-    const songs = await radioSongs(this.read()).catch(() => null);
+    const any = this.isStuck() ? await randomSongs(batchSize).catch(() => null) : null;
+    const songs = any ?? (await radioSongs(this.read()).catch(() => null));
     this.radioFailed = !songs;
     if (this.#radio?.after === after) this.#radio = null;
     const queue = this.read();

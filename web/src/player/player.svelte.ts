@@ -16,7 +16,7 @@ import { SavedQueue, type Saved } from './saved_queue';
 import type { Shared, Sleep } from './shared';
 
 const saveMs = 5_000;
-const radioSkipsMax = 30;
+const radioSkipsMax = 60;
 
 /**
  * The listener's commands, and the queue that they change. One for the page. `Playback` makes the sound, and its
@@ -46,7 +46,11 @@ export class Player {
     skipToDownload: () => this.#skipToDownload(),
   };
   readonly playback: Playback = new Playback(this.#source);
-  readonly continuation = new Continuation(() => this.queue, (queue) => (this.shared ? this.shared.extend(queue) : this.#replaceQueue(queue)));
+  readonly continuation = new Continuation(
+    () => this.queue,
+    (queue) => (this.shared ? this.shared.extend(queue) : this.#replaceQueue(queue)),
+    () => this.#skipped >= 3,
+  );
   /** Songs that have failed in a row. */
   #skipped = 0;
   #savedAt = 0;

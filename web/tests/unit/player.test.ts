@@ -387,6 +387,40 @@ it('skips the songs of an offline node at once, and stops after a whole queue of
   expect([heard(), player.trouble]).toEqual([[], 'node_offline']);
 });
 
+it('skips a song of an unplugged folder', async () => {
+  vi.stubGlobal('fetch', async () => Response.json({ message_id: 'library_folder_offline' }, { status: 503 }));
+  active().end();
+  active().fail(4);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(heard()).toEqual(['c']);
+});
+
+it('turns to random songs when all similar ones are on an offline node', async () => {
+  let count = 0;
+  vi.stubGlobal('fetch', async (url: string) => {
+    if (url.includes('/similar')) return Response.json({ items: [song(`far${count++}`)] });
+    if (url.includes('/shuffle')) return Response.json({ items: [song('near')] });
+    return Response.json({ message_id: 'song_node_offline', message_args: ['attic'] }, { status: 503 });
+  });
+  player.setAutoplay(true);
+  for (let failed = 0; failed < 4; failed += 1) {
+    active().fail(4);
+    await vi.advanceTimersByTimeAsync(1_000);
+  }
+  expect(heard()).toEqual(['near']);
+});
+
+it('continues a radio after a short outage', async () => {
+  vi.stubGlobal('fetch', async () => Response.json({}, { status: 500 }));
+  player.setAutoplay(true);
+  for (let ended = 0; ended < 3; ended += 1) active().end();
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(heard()).toEqual([]);
+  vi.stubGlobal('fetch', async () => Response.json({ items: [song('x')] }));
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(heard()).toEqual(['x']);
+});
+
 it('does not let a list that loads slowly replace a later choice', async () => {
   const slow = player.playWhenLoaded(Promise.resolve({ songs: [song('slow')] }), false);
   player.playSongs([song('later')]);

@@ -31,14 +31,16 @@ using std::chrono::seconds;
 /// second.
 constexpr std::chrono::milliseconds kSameRipGap = seconds(3), kSameTrackGap = seconds(15);
 constexpr auto kClassicalWords = std::to_array<std::string_view>(
-    {"allegro", "allegretto", "adagio", "andante", "largo", "presto", "vivace", "scherzo", "op", "bwv", "kv",
-     "symphony", "sinfonia", "concerto", "sonata"});
+    {"allegro",  "allegretto", "adagio", "andante",   "largo",    "presto",   "vivace",  "scherzo",
+     "op",       "bwv",        "kv",     "symphony",  "sinfonia", "concerto", "sonata",  "prelude",
+     "nocturne", "etude",      "fugue",  "variation", "variatio", "partita",  "mazurka", "quartet"});
 
 /// What matching needs of a song.
 struct TrackClues {
   const core::Song* song = nullptr;
-  std::string title, artist;  ///< folded
-  std::string origin;         ///< equal for the songs of one person's copy of one album
+  std::string title, artist;        ///< folded
+  std::string origin;               ///< equal for the songs of one person's copy of one album
+  std::vector<std::string> guests;  ///< the words after "feat."
   std::uint32_t marks = 0;
   bool generic = false, repeated = false, classical = false;
 };
@@ -70,6 +72,8 @@ std::vector<TrackClues> clues_of(const AlbumSongs& album) {
     const auto words = core::folded_words(song.tags.title);
     clues.classical = !song.tags.conductors.empty() ||
                       std::ranges::find_first_of(words, kClassicalWords, std::equal_to<>()) != words.end();
+    if (const auto feat = std::ranges::find(words, "feat"); feat != words.end())
+      clues.guests.assign(feat + 1, words.end());
     ++uses[{clues.origin, clues.title}];
   }
   for (TrackClues& clues : all) clues.repeated = uses.at({clues.origin, clues.title}) > 1;
@@ -91,14 +95,30 @@ bool are_alike(const std::string& a, const std::string& b) {
   return 3 * (start + end) >= 2 * std::min(std::ssize(a), std::ssize(b));
 }
 
-bool have_other_conductors(const core::Tags& a, const core::Tags& b) {
-  if (a.conductors.empty() || b.conductors.empty()) return false;
-  const auto ours = core::folded_words(a.conductors.front());
-  return std::ranges::find_first_of(ours, core::folded_words(b.conductors.front())) == ours.end();
+/// Both lists are known, and their names have no word in common.
+bool are_other_people(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+  const auto words = [](const std::vector<std::string>& names) {
+    std::string all;
+    for (const auto& name : names) all += name.substr(0, name.find('(')) + ' ';  // "Name (piano)"
+    return core::folded_words(all);
+  };
+  if (a.empty() || b.empty()) return false;
+  const auto ours = words(a);
+  return std::ranges::find_first_of(ours, words(b)) == ours.end();
 }
 
 std::chrono::milliseconds gap_between(const TrackClues& a, const TrackClues& b) {
   return std::chrono::abs(a.song->properties.duration - b.song->properties.duration);
+}
+
+/// Stores add notes such as "(Live)" to titles that a CD has without them.
+bool have_other_notes(const TrackClues& a, const TrackClues& b) {
+  static const std::uint32_t optional = core::variant_marks("live vivo directo single edit mono");
+  if (!a.guests.empty() && !b.guests.empty() &&
+      std::ranges::find_first_of(a.guests, b.guests) == a.guests.end())
+    return true;
+  if (a.marks == b.marks) return a.marks != 0 && !a.title.contains(b.title) && !b.title.contains(a.title);
+  return ((a.marks ^ b.marks) & ~optional) != 0 || a.origin == b.origin || a.title == b.title;
 }
 
 /// Equal titles need close lengths, and the same place too if they are generic or repeated. Titles that are
@@ -107,7 +127,7 @@ std::chrono::milliseconds gap_between(const TrackClues& a, const TrackClues& b) 
 bool is_same_track(const TrackClues& a, const TrackClues& b) {
   const auto gap = gap_between(a, b);
   const core::Tags &ours = a.song->tags, &theirs = b.song->tags;
-  if (gap > kSameTrackGap || a.marks != b.marks) return false;
+  if (gap > kSameTrackGap || have_other_notes(a, b)) return false;
   const bool same_place =
       have_same_place(ours, theirs) && (a.origin != b.origin || disc_or_first(ours) == disc_or_first(theirs));
   if (a.title != b.title) {
@@ -116,13 +136,17 @@ bool is_same_track(const TrackClues& a, const TrackClues& b) {
         a.origin != b.origin || a.song->properties.format != b.song->properties.format;
     if (!may_be_misspelt || !same_place || gap > kSameRipGap || !are_alike(a.title, b.title)) return false;
   } else if (a.generic || a.repeated || b.repeated) {
-    if (!same_place || (a.generic && gap > kSameRipGap)) return false;
+    const bool is_unnumbered_copy =
+        !a.generic && (ours.track == 0) != (theirs.track == 0) && gap < seconds(1);
+    if ((!same_place && !is_unnumbered_copy) || (a.generic && gap > kSameRipGap)) return false;
   }
   const auto shorter = std::min(a.song->properties.duration, b.song->properties.duration);
   if (gap > kSameRipGap && (a.classical || b.classical || gap > shorter / 8)) return false;
   const bool needs_artist = ours.listed_artist() == core::kVariousArtists ||
                             theirs.listed_artist() == core::kVariousArtists || a.classical;
-  return (!needs_artist || are_alike(a.artist, b.artist)) && !have_other_conductors(ours, theirs);
+  return (!needs_artist || are_alike(a.artist, b.artist)) &&
+         !are_other_people(ours.conductors, theirs.conductors) &&
+         !(a.classical && are_other_people(ours.performers, theirs.performers));
 }
 
 std::optional<std::size_t> find_track(const OpenGroup& group, const TrackClues& clues) {
@@ -140,10 +164,56 @@ std::optional<std::size_t> find_track(const OpenGroup& group, const TrackClues& 
   return best ? std::optional(std::get<std::size_t>(*best)) : std::nullopt;
 }
 
+/// Once albums are known to be one, title and place suffice: a rip may be cut short, or include a hidden
+/// track.
+std::optional<std::size_t> find_by_place(const OpenGroup& group, const TrackClues& clues) {
+  for (std::size_t i = 0; i < group.tracks.size() && !clues.generic && !clues.classical && !clues.repeated;
+       ++i) {
+    const TrackClues& first = *group.tracks[i].front();
+    if (first.title == clues.title && first.artist == clues.artist &&
+        first.song->album_id() != clues.song->album_id() && !have_other_notes(first, clues) &&
+        have_same_place(first.song->tags, clues.song->tags))
+      return i;
+  }
+  return std::nullopt;
+}
+
+/// Whether one track in common says that the albums are one. Many albums have an "Intro", mono mixes have the
+/// lengths of the stereo ones, and a band plays its songs at the same pace in another year.
+bool is_telling(const TrackClues& a, const TrackClues& b) {
+  static const std::uint32_t mono = core::variant_marks("mono");
+  const core::Tags &ours = a.song->tags, &theirs = b.song->tags;
+  if (((a.marks ^ b.marks) & mono) != 0) return false;
+  if (ours.year == theirs.year || ours.year == 0 || theirs.year == 0) return true;
+  if (a.title == "intro" || a.title == "outro" || a.title == "interlude") return false;
+  return ours.track == theirs.track || ours.track == 0 || theirs.track == 0 ||
+         2 * gap_between(a, b) < seconds(1);
+}
+
+/// Whether a song would be on the group's album but for the spelling: its title and number are free, and
+/// nothing says that it is from another release. A song or two often have a wrong year or no number.
+bool is_stray_of(const OpenGroup& group, const TrackClues& clues, std::size_t album_songs) {
+  const core::Tags &ours = group.tracks.front().front()->song->tags, &theirs = clues.song->tags;
+  const auto title = core::fold_title(theirs.album), artist = core::fold_name(theirs.listed_artist());
+  if (clues.generic || clues.classical || theirs.compilation ||
+      ours.album_qualifier != theirs.album_qualifier || title != core::fold_title(ours.album) ||
+      artist != core::fold_name(ours.listed_artist()))
+    return false;
+  const bool is_loose = album_songs <= 2 && title != artist;
+  if (ours.year != theirs.year && !is_loose && (title == artist || (ours.year != 0 && theirs.year != 0)))
+    return false;
+  return std::ranges::none_of(group.tracks, [&](const auto& track) {
+    const core::Tags& known = track.front()->song->tags;
+    return are_alike(track.front()->title, clues.title) || have_same_place(known, theirs) ||
+           (!is_loose && (known.track == 0 || theirs.track == 0));
+  });
+}
+
 /// Most of its songs are tracks of the group; or some are, and the others only fill gaps in its numbers.
 /// Another performance has the same titles, but of several hardly one with the same length.
 bool is_version_of(const OpenGroup& group, const std::vector<TrackClues>& album) {
   std::size_t matched = 0, exact = 0, fillers = 0;
+  bool telling = false;
   for (const TrackClues& clues : album) {
     const auto is_in_the_way = [&](const auto& track) {
       return track.front()->title == clues.title ||
@@ -152,12 +222,16 @@ bool is_version_of(const OpenGroup& group, const std::vector<TrackClues>& album)
     };
     if (const auto track = find_track(group, clues)) {
       ++matched;
+      telling = telling || is_telling(*group.tracks[*track].front(), clues);
       exact += gap_between(*group.tracks[*track].front(), clues) <= kSameRipGap ? 1 : 0;
     } else if (std::ranges::none_of(group.tracks, is_in_the_way)) {
       ++fillers;
     }
   }
-  if (matched == 0 || (matched > 3 && exact == 0)) return false;
+  if (matched == 0)
+    return std::ranges::all_of(
+        album, [&](const TrackClues& clues) { return is_stray_of(group, clues, album.size()); });
+  if (!telling || (matched > 3 && exact == 0)) return false;
   return 2 * matched > album.size() || matched + fillers == album.size();
 }
 
@@ -179,9 +253,14 @@ AlbumGroup finish_group(const OpenGroup& open) {
         first.song->album_id() != open.versions.front()->id)
       track.number = static_cast<std::uint16_t>(*taken.rbegin() + 1);
     taken.insert(track.number);
-    for (const TrackClues* copy : copies) track.copies.push_back(copy->song);
-    std::ranges::stable_sort(track.copies, {}, [](const core::Song* song) {
-      return std::pair(song->missing, !core::is_lossless(song->properties));
+    std::chrono::milliseconds longest{0};
+    for (const TrackClues* copy : copies) {
+      track.copies.push_back(copy->song);
+      longest = std::max(longest, copy->song->properties.duration);
+    }
+    std::ranges::stable_sort(track.copies, {}, [longest](const core::Song* song) {
+      return std::tuple(song->missing, longest - song->properties.duration > kSameTrackGap,
+                        !core::is_lossless(song->properties), song->first_stored);
     });
     ordered.try_emplace({track.disc, track.number, core::normalise(first.song->tags.title), first.song->id},
                         track);
@@ -212,7 +291,8 @@ std::vector<AlbumGroup> group_albums(std::span<const AlbumSongs> albums) {
     if (group == open.end()) group = open.emplace(open.end());
     group->versions.push_back(entry.second.first);
     for (const TrackClues& clues : songs) {
-      const auto track = find_track(*group, clues);
+      auto track = find_track(*group, clues);
+      if (!track) track = find_by_place(*group, clues);
       (track ? group->tracks[*track] : group->tracks.emplace_back()).push_back(&clues);
     }
   }

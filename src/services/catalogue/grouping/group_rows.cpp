@@ -84,16 +84,37 @@ void fold_genres(Connection& connection) {
 }  // namespace
 
 std::int64_t name_fold(std::string_view artist) {
-  constexpr auto kVarious = std::to_array<std::string_view>({"various", "va", "varios", "variosartistas"});
+  constexpr auto kVarious =
+      std::to_array<std::string_view>({"various", "va", "varios", "variosartistas", "verschiedeneinterpreten",
+                                       "artistesdivers", "multiinterpretes", "artistivari"});
   const auto folded = core::fold_name(artist);
   return hash_of_fold(std::ranges::count(kVarious, std::string_view(folded)) > 0
                           ? core::fold_name(core::kVariousArtists)
                           : folded);
 }
 
-std::int64_t title_fold(std::string_view title) {
-  const auto folded = core::fold_title(title);
-  return core::is_placeholder(folded) ? 0 : hash_of_fold(folded);
+std::int64_t album_artist_fold(std::string_view artist) {
+  if (name_fold(artist) == name_fold(core::kVariousArtists)) return name_fold(artist);
+  std::string first;
+  for (const auto& word : core::folded_words(artist.substr(0, artist.find_first_of("/;", 4)))) {
+    if (!first.empty() && (word == "n" || word == "feat" || word == "with")) break;
+    if (word != "the") first += word;
+  }
+  first.erase(
+      std::unique(first.begin(), first.end(), [](char a, char b) { return a == b && a >= 'a' && a <= 'z'; }),
+      first.end());
+  return first.empty() ? name_fold(artist) : hash_of_fold(first);
+}
+
+std::int64_t title_fold(std::string_view title, std::string_view artist) {
+  const auto whole = core::fold_title(title), name = core::fold_name(artist);
+  std::string_view folded = whole;
+  const bool may_be_meant =
+      !core::is_placeholder(name) && (folded == "title" || core::normalise(title) == "the album");
+  if (core::is_placeholder(folded) && !may_be_meant) return 0;
+  if (folded.size() > name.size() && folded.starts_with(name)) folded.remove_prefix(name.size());
+  if (folded.ends_with("vol1")) folded.remove_suffix(4);
+  return hash_of_fold(folded);
 }
 
 std::vector<core::Song> songs_to_group(Connection& connection, std::int64_t album) {
@@ -139,9 +160,10 @@ void GroupRows::group_title(std::int64_t title, std::set<std::int64_t> artists) 
   static const std::int64_t various = name_fold(core::kVariousArtists);
   std::map<std::int64_t, std::vector<AlbumSongs>> by_artist;
   for (AlbumSongs& album : namesakes(connection_, title, various)) {
-    const auto main = name_fold(album.songs.front().tags.main_artist());
-    const bool is_sole = std::ranges::all_of(
-        album.songs, [main](const core::Song& song) { return name_fold(song.tags.main_artist()) == main; });
+    const auto main = album_artist_fold(album.songs.front().tags.main_artist());
+    const bool is_sole = std::ranges::all_of(album.songs, [main](const core::Song& song) {
+      return album_artist_fold(song.tags.main_artist()) == main;
+    });
     const bool moves =
         is_sole &&
         find_integer(connection_, "SELECT 1 FROM albums WHERE title_fold = ?1 AND artist_fold = ?2", title,
@@ -235,7 +257,8 @@ core::Result<void> index_groups(Connection& connection) {
       type = std::max(type, core::release_type_of(song.tags));
     Query(connection,
           "UPDATE albums SET title_fold = ?2, artist_fold = ?3, release_type = ?4 WHERE position = ?1",
-          rows.integer(0), title_fold(rows.text(1)), name_fold(rows.text(2)), static_cast<std::int32_t>(type))
+          rows.integer(0), title_fold(rows.text(1), rows.text(2)), album_artist_fold(rows.text(2)),
+          static_cast<std::int32_t>(type))
         .run();
     groups.touch_album(rows.integer(0));
   }

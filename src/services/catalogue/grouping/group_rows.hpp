@@ -18,7 +18,11 @@ namespace kadenza::services::catalogue {
 /// What the tables have in place of a folded name.
 std::int64_t name_fold(std::string_view artist);
 /// Zero for a placeholder, which never groups.
-std::int64_t title_fold(std::string_view title);
+/// Drops the artist's name in front and "Vol. 1" at the end.
+std::int64_t title_fold(std::string_view title, std::string_view artist);
+/// Looser than name_fold(), since the tracks must agree too: the first of several names, without doubled
+/// letters.
+std::int64_t album_artist_fold(std::string_view artist);
 
 /// The songs that can be read of the album at this position. Empty if there are more than kGroupedSongsMax.
 std::vector<core::Song> songs_to_group(Connection& connection, std::int64_t album);

@@ -52,9 +52,15 @@ core::Result<std::vector<Row<T>>> group_rows(Connection& connection, std::string
   return rows;
 }
 
+int year_or_last(const core::Album& album) {
+  return album.original_year() == 0 ? UINT16_MAX : album.original_year();
+}
+
 void add_missing_facts(core::Album& album, const core::Album& version) {
-  if (album.year == 0) album.year = version.year;
-  if (album.original_date.empty()) album.original_date = version.original_date;
+  if (year_or_last(version) < year_or_last(album) ||
+      (year_or_last(version) == year_or_last(album) && album.original_date.empty()))
+    album.original_date = version.original_date;
+  if (album.year == 0 || (version.year != 0 && version.year < album.year)) album.year = version.year;
   if (!album.cover) std::tie(album.cover, album.cover_song) = std::tie(version.cover, version.cover_song);
   album.release_type = std::max(album.release_type, version.release_type);
   if (version.genres == album.genres) return;
@@ -62,6 +68,12 @@ void add_missing_facts(core::Album& album, const core::Album& version) {
   for (auto& genre : keyed(std::exchange(album.genres, {}))) {
     if (album.genres.size() < core::kTagListMax) album.genres.push_back(std::move(genre.second));
   }
+}
+
+/// core::copy_with() serves them.
+void add_missing_parts(core::Song& song, const core::Song& copy) {
+  if (!song.cover) song.cover = copy.cover;
+  if (!song.lyrics) song.lyrics = copy.lyrics;
 }
 
 core::AlbumVersion version_with(core::Album album, const std::vector<core::Song>& songs) {
@@ -95,9 +107,10 @@ core::Result<std::vector<Row<core::Artist>>> spellings_of(Connection& connection
 
 core::Result<std::optional<core::Song>> listed_once(Connection& connection, core::Song item,
                                                     const std::function<bool(const core::Song&)>& is_listed) {
-  if (membership_of(connection, RowKind::kSong, item.id).value_or(Membership()).rank == 0) return item;
+  if (!membership_of(connection, RowKind::kSong, item.id)) return item;
   KADENZA_TRY(auto copies, group_rows(connection, "SELECT " KADENZA_SONG_COLUMNS KADENZA_GROUP_OF("songs"),
                                       RowKind::kSong, item.id, read_song));
+  for (const auto& copy : copies) add_missing_parts(copies.front().item, copy.item);
   for (const auto& copy : copies) {
     if (copy.item.id == item.id) return std::move(copies.front().item);
     if (is_listed(copy.item)) break;
@@ -106,13 +119,16 @@ core::Result<std::optional<core::Song>> listed_once(Connection& connection, core
 }
 #undef KADENZA_GROUP_OF
 
-core::Result<std::optional<core::Album>> listed_once(
-    Connection& connection, core::Album item, const std::function<bool(const core::Album&)>& is_listed) {
+core::Result<std::optional<core::Album>> listed_once(Connection& connection, core::Album item,
+                                                     const std::function<bool(const core::Album&)>& is_listed,
+                                                     bool by_year) {
   const auto own = membership_of(connection, RowKind::kAlbum, item.id);
   if (!own) return item;
   KADENZA_TRY(auto versions, versions_of(connection, item.id));
-  const auto first = std::ranges::find_if(
-      versions, [&](const auto& version) { return version.item.id == item.id || is_listed(version.item); });
+  const auto first = std::ranges::min_element(versions, {}, [&](const auto& version) {
+    return std::pair(version.item.id != item.id && !is_listed(version.item),
+                     by_year ? year_or_last(version.item) : 0);
+  });
   if (first == versions.end() || first->item.id != item.id) return std::nullopt;
   core::Album album = std::move(versions.front().item);
   for (const auto& version : std::span(versions).subspan(1)) add_missing_facts(album, version.item);
@@ -202,6 +218,7 @@ core::Result<core::AlbumDetail> Catalogue::grouped_album(core::AlbumId id,
         const auto available = std::ranges::find_if(track.copies, is_available);
         core::Song& song =
             detail.songs.emplace_back(available != track.copies.end() ? **available : *track.copies.front());
+        for (const core::Song* copy : track.copies) add_missing_parts(song, *copy);
         song.tags.disc = track.disc;
         song.tags.track = track.number;
       }

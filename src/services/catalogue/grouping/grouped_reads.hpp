@@ -26,7 +26,8 @@ core::Result<core::Artist> grouped(Connection& connection, core::Artist artist);
 /// a group comes once in a list that has any of its members.
 core::Result<std::optional<core::Song>> listed_once(Connection& connection, core::Song item,
                                                     const std::function<bool(const core::Song&)>& is_listed);
-core::Result<std::optional<core::Album>> listed_once(
-    Connection& connection, core::Album item, const std::function<bool(const core::Album&)>& is_listed);
+core::Result<std::optional<core::Album>> listed_once(Connection& connection, core::Album item,
+                                                     const std::function<bool(const core::Album&)>& is_listed,
+                                                     bool by_year = false);
 
 }  // namespace kadenza::services::catalogue

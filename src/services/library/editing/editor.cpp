@@ -176,6 +176,12 @@ Editor::Songs Editor::amend(std::vector<Song> songs, Correction correction, core
 }
 
 Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, bool of_album) {
+  if (!of_album && !values.contains("album_qualifier")) {
+    const auto tried = co_await tag_amendments(*editing_, songs.front(), values);
+    if (!tried && tried.error().code == Errc::kConflict) {
+      KADENZA_CO_TRY(values, co_await with_free_edition(*editing_, songs.front(), values));
+    }
+  }
   if (of_album && !values.contains("album_qualifier")) {
     KADENZA_CO_TRY(auto qualified, co_await with_free_edition(*editing_, songs.front(),
                                                               values_for_album_song(values, songs.front())));

@@ -292,11 +292,15 @@ UploadExecutor::Done UploadExecutor::reconcile() {
   }
   const bool upgraded = plan_audio(request_, row_) == AudioStep::kUpgrade;
   const bool is_second = is_second_persons(request_, row_, editing_.replication.node());
+  const auto own_cover = upload_.cover;
   if (upgraded) KADENZA_CO_TRY_VOID(co_await replace(displaced_));
   auto tags = plan_tags(request_, row_, upgraded);
   if (is_second) {
     tags.apply = false;
-    KADENZA_CO_TRY_VOID(co_await supplement(plan_additions(request_, row_)));
+    upload_.cover = own_cover;  // or its next scan would seem to have deleted the first person's
+    const auto additions = plan_additions(request_, row_);
+    for (const auto& added : additions) tags.differences.erase(added.first);
+    KADENZA_CO_TRY_VOID(co_await supplement(additions));
   }
   const bool differs = !tags.differences.empty();
   Result<void> applied;

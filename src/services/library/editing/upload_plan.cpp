@@ -88,6 +88,31 @@ AudioStep plan_audio(const UploadRequest& request, const Song& row) {
   return row.id == upload.id && check_storable(upload) ? AudioStep::kOffer : AudioStep::kNone;
 }
 
+namespace {
+
+/// Replaces only the genres that the file gave, which are a run of the song's. The others are a second
+/// person's.
+std::string retagged_genres(const core::Tags& song, core::Tags file, const core::TagPrint& before) {
+  const auto* field = core::find_tag_field("genres");
+  const auto& all = song.genres;
+  core::Tags run;
+  for (auto first = all.begin(); first != all.end(); ++first) {
+    for (auto last = all.end(); last != first; --last) {
+      run.genres.assign(first, last);
+      if (!before.has("genres", field->get(run))) continue;
+      for (const auto& genre : all) {
+        if (std::ranges::count(run.genres, genre) + std::ranges::count(file.genres, genre) == 0 &&
+            file.genres.size() < core::kTagListMax)
+          file.genres.push_back(genre);
+      }
+      return field->get(file);
+    }
+  }
+  return field->get(file);
+}
+
+}  // namespace
+
 TagPlan plan_tags(const UploadRequest& request, const Song& row, bool upgraded) {
   const auto& upload = request.upload;
   const auto& asked = request.overrides;
@@ -99,6 +124,8 @@ TagPlan plan_tags(const UploadRequest& request, const Song& row, bool upgraded) 
   if (earlier != nullptr) plan.remembered = earlier->tags;
   const auto before = plan.remembered.bytes.empty() ? last_read(row) : plan.remembered;
   plan.differences = differences_of(row, upload, before);
+  if (const auto genres = plan.differences.find("genres"); genres != plan.differences.end() && asked.follow)
+    genres->second = retagged_genres(row.tags, upload.tags, before);
   const bool follows = asked.follow && request.may_change(row) && is_own_file(row, upload, asked);
   // Also a retag that only catches up with a correction, so that it is not taken for a later one.
   const bool caught_up = request.may_change(row) && !amendments_of(row).empty() &&
@@ -141,7 +168,11 @@ core::TagValues plan_additions(const UploadRequest& request, const Song& row) {
     return {};
   const auto* earlier = earlier_file(row, request.overrides);
   auto tags = row.tags;
-  if (earlier == nullptr || !earlier->tags.has("genres", core::find_tag_field("genres")->get(upload.tags))) {
+  // Additions only lengthen the list, so any other amendment is a correction.
+  const bool is_corrected = core::find_amendment(row, "genres") != nullptr &&
+                            tags.genres.size() <= core::as_stored(row).tags.genres.size();
+  if (!is_corrected && (earlier == nullptr ||
+                        !earlier->tags.has("genres", core::find_tag_field("genres")->get(upload.tags)))) {
     for (const std::string& genre : upload.tags.genres) {
       const auto lacks = [folded = core::fold_name(genre)](const core::Tags& known) {
         return std::ranges::count(known.genres, folded, core::fold_name) == 0;

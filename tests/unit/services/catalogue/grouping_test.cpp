@@ -62,7 +62,9 @@ TEST(FoldedNames, JoinSpellingsAndNothingElse) {
                              {"Salt & Stone", "Salt and Stone"},
                              {"Hip-Hop", "hiphop"},
                              {"R&B", "RnB"},
-                             {"R.E.M.", "REM"}})
+                             {"R.E.M.", "REM"},
+                             {"Ελένη", "ΕΛΕΝΗ"},
+                             {"Ёлка", "Елка"}})
     EXPECT_EQ(core::fold_name(a), core::fold_name(b));
   for (const auto& [a, b] : {std::pair("÷", "+"), {"!!!", "..."}, {"The The", ""}, {"かき", "がき"}})
     EXPECT_NE(core::fold_name(a), core::fold_name(b));
@@ -94,12 +96,53 @@ TEST_F(Grouping, KeepsAlbumsThatOnlyLookAlikeApart) {
                          rip_of("bob", "Birches", "Hits"),
                          rip_of("bob", "Anvils", "Hits (Live)"),
                          rip_of("bob", "Anvils", "Hits, Vol. 2"),
+                         rip_of("eva", "Anvils", "Hits (Japanese Version)"),
+                         rip_of("eva", "The Anvils", "Hits", 4, " (Mono)"),
+                         rip_of("eva", "Birches!", "Hits", 4, " (Spanish Version)"),
+                         rip_of("ana", "Anvils", "Live (Japan Tour 1984)"),
+                         rip_of("bob", "Anvils", "Live (US Tour 1991)"),
+                         rip_of("ana", "Anvils", "Live at Ft. Worth"),
+                         rip_of("bob", "Anvils", "Live at Ft. Myers"),
+                         rip_of("ana", "Anvils", "Duet", 1, " (feat. Ben)"),
+                         rip_of("bob", "Anvils", "Duet!", 1, " (feat. Eva)"),
+                         rip_of("ana", "Anvils", "Club", 1, " (Ben Remix)"),
+                         rip_of("bob", "Anvils", "Club!", 1, " (Eva Remix)"),
+                         rip_of("ana", "Chopin", "Piano", 3, " Prelude"),
+                         rip_of("bob", "Chopin", "Piano!", 3, " Prelude", 5),
                          rip_of("ana", "Anvils", "Unknown Album"),
                          rip_of("bob", "The Anvils", "Unknown Album"),
                          rip_of("ana", "Dvořák", "Symphony 9", 4, ": Allegro"),
                          rip_of("bob", "Dvorak", "Symphony 9", 4, ": Allegro", 9)};
   for (const auto& rip : rips) add(rip);
   EXPECT_EQ(shown_albums(rows).size(), rips.size());
+}
+
+TEST_F(Grouping, JoinsWhatStoresAndTaggersNameDifferently) {
+  auto cut = rip_of("bob", "Bells", "IV!"), original = rip_of("ana", "Bells", "IV");
+  cut.back().properties.duration /= 2;
+  for (auto& song : original) song.tags.year = 1971;
+  auto deluxe = rip_of("eva", "Bells", "IV 20th Anniversary Edition", 5);
+  for (auto& song : deluxe) song.tags.year = 1991;
+  for (const auto& rip :
+       {cut, original, deluxe, rip_of("bob", "Bels", "IV"), rip_of("bob", "Bells", "Bells IV", 4, " (Live)"),
+        rip_of("bob", "Bells & The Anvils", "IV (U.S. Version)", 4, " (Original Mix)"),
+        rip_of("bob", "Bells", "IV, Volume 1")})
+    add(rip);
+  const auto shown = shown_albums(rows);
+  ASSERT_EQ(shown.size(), 1U);
+  ASSERT_EQ(shown.begin()->second.size(), 5U);
+  EXPECT_NE(shown.begin()->second[3], cut.back().id);
+  add({sample_song({.title = "Between", .artist = "Ana", .album = "Other", .year = 1980})});
+  EXPECT_EQ(rows.albums({.order = core::AlbumListRequest::Order::kYear, .grouped = true})->items.front().year,
+            1971);
+}
+
+TEST_F(Grouping, AStraySongJoinsItsAlbumUnlessThatIsSelfTitledInAnotherYear) {
+  for (const auto* album : {"Tides", "Björk"}) {
+    add(rip_of("ana", "Björk", album));
+    add({sample_song({.title = "Zephyr", .artist = "Bjork", .album = album, .track = 8, .year = 2008})});
+  }
+  EXPECT_EQ(shown_albums(rows).size(), 3U);
 }
 
 /// Overlapping rips, followed by edits and removals of some of their songs.
