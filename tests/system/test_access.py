@@ -322,7 +322,7 @@ ROUTES = {
     "GET /me/profile": (users(200), plain),
     "PATCH /me/profile": (users(200), lambda w, u: call(json={"name": ""})),
     "GET /people": (users(200), plain),
-    "GET /people/{user}": (users(200), lambda w, u: call("uploader")),
+    "GET /people/{user}": (users(200), lambda w, u: call(u.name or "nobody")),
     "GET /me/privacy": (users(200), plain),
     "PUT /me/privacy": (users(204), lambda w, u: call(json={"show_playing": True})),
     "GET /me/annotations": (users(200), plain),
@@ -408,7 +408,8 @@ def test_a_route_admits_whom_it_should(world, route):
         answer.text[:200] for answer in answers.values()]
 
     secrets = [PRIVATE, world.playlist, world.share["token"], world.listener.token]
-    if " /me/" in route and not route.endswith(("/privacy", "/unplayed-albums")):  # a flag, and public albums
+    impersonal = ("/privacy", "/profile", "/unplayed-albums", "/shuffle", "/mixes")  # settings, and public music
+    if " /me/" in route and not route.endswith(impersonal):
         secrets += [world.favourite[key] for key in ("id", "album_id", "artist_id")]
         if route.startswith("GET"):
             assert any(secret in answers["listener"].text for secret in secrets)

@@ -38,7 +38,7 @@ def friends(new_node, tmp_path):
     """Scans the folders `ana` and `bob`, each on its owner's node."""
     def start(role="uploader", backup=True):
         users, cluster = [], Cluster(new_node)
-        cluster.add(*([] if backup else ["--capacity", "1"]))
+        cluster.add(*([] if backup else ["--capacity", "30000"]))  # room for a cover, but no song
         for name, node in zip(("ana", "bob"), cluster.grow(2)):
             users.append(User.create(node, name, role))
             wait_same(users)
@@ -104,7 +104,8 @@ def test_correcting_a_spelling_keeps_both_copies_and_plays_one(friends, tmp_path
 def test_a_second_copy_adds_genres_and_lyrics_and_is_not_new_to_its_owner(friends, tmp_path, role):
     first, second = rip(tmp_path / "ana", "Anvils", "Tides", 2, genre="Folk")
     worded, lossless = rip(tmp_path / "bob", "Anvils", "Tides", 2, genre="Rock")
-    collection.add_frames(worded, USLT(encoding=3, lang="eng", text="Some words"))
+    worded.write_bytes(first.read_bytes())
+    collection.add_frames(collection.retag(worded, genre="Rock"), USLT(encoding=3, lang="eng", text="Some words"))
     collection.retag(collection.convert(second, lossless.with_suffix(".flac")), genre="Rock", composer="Ben")
     lossless.unlink()
     cover = collection.picture(first.with_name("cover.jpg"), "red")

@@ -58,7 +58,7 @@ TEST_F(Sounds, TheIndexFollowsSongsAndVectors) {
   core::SongChanges changes{.last = 1};
   for (std::uint32_t i = 0; i < 60; ++i)
     changes.written.push_back(
-        {3'000'000'000 + i, sample_song({.title = std::to_string(i), .artist = "Ana"})});
+        {3'000'000'000U + i, sample_song({.title = std::to_string(i), .artist = "Ana"})});
   const auto family_of = [&](const SongIndex::Hit& hit) {
     return std::ranges::find(changes.written, hit.id, [](const auto& one) { return one.song.id; })->slot % 3;
   };
