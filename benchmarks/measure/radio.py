@@ -42,14 +42,15 @@ def quality_rows(bench: Any) -> Iterator[Row]:
     app = new_app(node, "listener")
     pairs = []
     for seed in genres:
-        matches = app.raw("getSonicSimilarTracks", id=seed, count=100, f="json").json()["subsonic-response"]["sonicMatch"]
-        others = [match["entry"]["id"] for match in matches]
+        reply = app.raw("getSonicSimilarTracks", id=seed, count=100, f="json").json()["subsonic-response"]
+        others = [match["entry"]["id"] for match in reply["sonicMatch"]]
         pairs += [(seed, other) for other in others if artists[other] != artists[seed]][:NEAREST]
     same = 100 * statistics.mean(genres[seed] == genres[other] for seed, other in pairs)
     never = 100 - 100 * len({other for _, other in pairs}) / len(genres)
     yield Row("same genre among the five nearest songs by other artists", "%", [same], n=len(genres),
               target="≥ 52 %", reached=same >= 52)
-    yield Row("songs that are among no song's five nearest", "%", [never], n=len(genres), target="≤ 5 %", reached=never <= 5)
+    yield Row("songs that are among no song's five nearest", "%", [never], n=len(genres),
+              target="≤ 5 %", reached=never <= 5)
 
 
 def speed_rows(bench: Any) -> Iterator[Row]:
@@ -60,8 +61,8 @@ def speed_rows(bench: Any) -> Iterator[Row]:
     first = milliseconds(node, "/me/shuffle")
     with contextlib.closing(sqlite3.connect(node.data / "sound-1.db")) as database, database:
         database.executemany("REPLACE INTO vectors VALUES (NULL, ?, ?)", (
-            (int.from_bytes(base64.b32decode(song["audio_hash"][:16], casefold=True)[:8], signed=True), noise.randbytes(120))
-            for song in songs))
+            (int.from_bytes(base64.b32decode(song["audio_hash"][:16], casefold=True)[:8], signed=True),
+             noise.randbytes(120)) for song in songs))
     first += milliseconds(node, "/me/shuffle")
     times = [milliseconds(node, f"/songs/{song['id']}/similar", limit=20) for song in noise.sample(songs, 200)]
     added = node.memory("Pss_Anon") - before
@@ -76,5 +77,6 @@ def grouping_rows(bench: Any) -> Iterator[Row]:
         for path, params in GROUPED_LISTS.items():
             pairs = [[milliseconds(node, path, grouped=flag, **params) for flag in ("true", "false")] for _ in range(200)]
             ratio = statistics.median(grouped / plain for grouped, plain in pairs)
-            yield Row(f"grouped {path}, {songs:,} songs", "ms", [pair[0] for pair in pairs], target="≤ 1.2 × ungrouped",
+            yield Row(f"grouped {path}, {songs:,} songs", "ms", [pair[0] for pair in pairs],
+                      target="≤ 1.2 × ungrouped",
                       peer=f"ungrouped {number(statistics.median(pair[1] for pair in pairs))}", reached=ratio <= 1.2)

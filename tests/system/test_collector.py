@@ -115,7 +115,7 @@ def test_a_collectors_habits(world, tmp_path, loses_an_album):
     assert "folder accept PATH" in followed and not any("prune" in one for one in followed)
 
     if loses_an_album:
-        (advice,) = {one for one in followed if one.startswith("folder restore /") or one.startswith("folder restore '")}
+        (advice,) = {one for one in followed if one.startswith(("folder restore /", "folder restore '"))}
         assert shlex.split(advice)[2:] == [str(place)]
         command(ana, *shlex.split(advice))
         assert len(lost) == 9 and tree(place) == lost

@@ -20,7 +20,8 @@ def rip(root, artist, album, tracks=3, seconds=4, **tags):
     paths = [root / artist / album / f"{title}.mp3" for title in TITLES[:tracks]]
     paths[0].parent.mkdir(parents=True)
     for track, path in enumerate(paths, 1):
-        path.write_bytes(mp3.tune(next(SEEDS), seconds, title=path.stem, artist=artist, album=album, track=track, **tags))
+        path.write_bytes(mp3.tune(next(SEEDS), seconds, title=path.stem, artist=artist, album=album,
+                                  track=track, **tags))
     return paths
 
 
@@ -42,7 +43,8 @@ def friends(new_node, tmp_path):
         for name, node in zip(("ana", "bob"), cluster.grow(2)):
             users.append(User.create(node, name, role))
             wait_same(users)
-            wait_until(lambda: "problem" not in folder(node, "add", tmp_path / name, "--owner", name), "a scan")  # noqa: B023
+            add = ("add", tmp_path / name, "--owner", name)
+            wait_until(lambda: "problem" not in folder(node, *add), "a scan")  # noqa: B023
         wait_same(users)
         return users
 

@@ -34,12 +34,13 @@ def autoplay(user, seed, count):
 
 @pytest.fixture(scope="module")
 def world(new_module_node, tmp_path_factory):
-    cluster, clips, songs, users = Cluster(new_module_node), tmp_path_factory.mktemp("clips"), [], {}
+    cluster, clips, users = Cluster(new_module_node), tmp_path_factory.mktemp("clips"), {}
     nodes = cluster.grow(2)
     for node, (name, soundtrack) in zip(nodes, SOUNDTRACKS.items()):
         users[name] = User.create(node, name, "uploader")
         for number, track in enumerate(sorted(soundtrack.glob("*.ogg"), key=lambda path: -path.stat().st_size)[:CLIPS]):
-            clip = collection.convert(track, clips / f"{name} {number}.wav", "-ss", "30", "-t", "20", "-map_metadata", "-1")
+            clip = collection.convert(track, clips / f"{name} {number}.wav",
+                                      "-ss", "30", "-t", "20", "-map_metadata", "-1")
             tags = {"title": clip.stem, "artist": f"{name} band {number // 2}", "album": f"{name} album {number // 2}"}
             assert users[name].request("POST", "/songs", data=clip.read_bytes(), params=tags).ok
     entry = cluster.add("--no-replicas")
@@ -79,7 +80,8 @@ def test_a_friends_mix_has_their_loose_songs_and_none_of_mine(new_node):
     node = new_node(standalone=True)
     ana, bob = (User.create(node, name, "uploader") for name in ("ana", "bob"))
     for number, (user, album) in enumerate([(ana, "Big"), (ana, None), (ana, None), (bob, "Big")]):
-        assert user.request("POST", "/songs", data=mp3.tune(number, title=f"Tune {number}", artist="Band", album=album)).ok
+        tune = mp3.tune(number, title=f"Tune {number}", artist="Band", album=album)
+        assert user.request("POST", "/songs", data=tune).ok
     mixes = bob.items("/me/mixes")
     assert sorted(song["title"] for song in mixes[0]["songs"]) == ["Tune 0", "Tune 1", "Tune 2"]
     bob.play(collection.songs(node)["Tune 3"], int(time.time() * 1000))
@@ -101,8 +103,8 @@ def test_a_quieter_mp3_finds_its_original_and_odd_files_break_nothing(world, new
     silence = collection.convert(clips[0], tmp_path / "silence.flac", "-af", "volume=0")
     odd = [node.stored(silence, title="Silence", artist="Odd"), node.stored(mp3.tune(1, title="Short", artist="Odd"))]
     originals = [node.stored(clip, title=clip.stem, artist="Original") for clip in clips]
-    copies = [node.stored(collection.convert(clip, tmp_path / "copy.mp3", "-af", "volume=-9dB"), title=clip.stem, artist="Copy")
-              for clip in clips]
+    copies = [node.stored(collection.convert(clip, tmp_path / "copy.mp3", "-af", "volume=-9dB"),
+                          title=clip.stem, artist="Copy") for clip in clips]
     assert not any(facts(node, song)["damaged"] for song in odd + originals + copies)
     assert [neighbours(app, copy, 1)[0]["id"] for copy in copies] == ids(originals)
     for song in odd:
@@ -141,7 +143,8 @@ def test_a_friend_has_a_name_and_a_page(world):
 
 def test_seasonal_music_and_spoken_word_need_such_a_seed(new_node):
     node = new_node(standalone=True)
-    genres = {"Blue": "Jazz", "Green": "Jazz", "Sleigh": "Holiday", "Bells": "Holiday", "Preface": "Audiobook", "Bad": "Jazz"}
+    genres = {"Blue": "Jazz", "Green": "Jazz", "Sleigh": "Holiday", "Bells": "Holiday",
+              "Preface": "Audiobook", "Bad": "Jazz"}
     songs = {title: node.stored(mp3.tune(number, title=title, artist="Trio", genre=genre))
              for number, (title, genre) in enumerate(genres.items())}
     ana = User.create(node, "ana")

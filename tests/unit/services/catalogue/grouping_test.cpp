@@ -44,13 +44,19 @@ core::Song edited_row(const core::Song& song, const char* field, const std::stri
   return core::amended(song, std::span(&amendment, 1));
 }
 
+/// Songs with one number and title are otherwise in the order in which they arrived.
+Rip with_ties_by_id(Rip songs) {
+  std::ranges::sort(songs, {}, [](const core::Song& song) { return std::pair(song.tags.track, song.id); });
+  return songs;
+}
+
 /// The tracks of each listed album.
 std::map<core::AlbumId, std::vector<core::SongId>> shown_albums(const catalogue::Catalogue& rows) {
   std::map<core::AlbumId, std::vector<core::SongId>> shown;
   const auto page = rows.albums({.page = {.limit = 500}, .grouped = true}).value();
   for (const auto& album : page.items) {
     const auto detail = rows.grouped_album(album.id).value();
-    for (const auto& song : detail.songs) shown[album.id].push_back(song.id);
+    for (const auto& song : with_ties_by_id(detail.songs)) shown[album.id].push_back(song.id);
     EXPECT_EQ(album.song_count, detail.songs.size());
   }
   return shown;
@@ -202,7 +208,8 @@ TEST_P(GroupingSeeds, AnyOrderGivesTheSameGroupsAndVersionsAreIndependent) {
       song = albums.size() % 2 == 0 ? edited_row(song, "removed", "1") : edited_row(song, "album", "Renamed");
     ASSERT_TRUE(rows.merge(songs));
     for (const auto& album : albums)
-      EXPECT_EQ(rows.album(album.id).value().songs, other.album(album.id).value().songs);
+      EXPECT_EQ(with_ties_by_id(rows.album(album.id).value().songs),
+                with_ties_by_id(other.album(album.id).value().songs));
     expect_all_reachable(rows);
   }
 }

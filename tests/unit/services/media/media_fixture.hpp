@@ -98,7 +98,7 @@ class MediaTest : public ::testing::Test {
     const auto file = open_file(fixture(name));
     return run(service_.probe(file.get(), {}, soon()));
   }
-  core::Result<core::DerivedFacts> analyse(const std::string& name) {
+  core::Result<core::Analysis> analyse(const std::string& name) {
     const auto file = open_file(fixture(name));
     return run(service_.analyse(file.get(), soon()));
   }

@@ -27,7 +27,7 @@ TEST(MessagesTest, RepliesArriveAsTheyWereSent) {
   EXPECT_EQ(got->properties, sent.properties);
   EXPECT_EQ(got->cover->bytes, sent.cover->bytes);
 
-  core::DerivedFacts facts;
+  core::Analysis facts;
   facts.loudness = core::Loudness{-14.5, 0.98, 6.1};
   facts.waveform.assign(core::kWaveformPoints, 7);
   facts.damaged = "cut";
@@ -74,7 +74,7 @@ TEST(MessagesTest, NonsenseIsRefused) {
   probe = example();
   probe.properties.duration = std::chrono::hours(24 * 1000);
   EXPECT_FALSE(decode_probe(encode_reply(probe)));
-  core::DerivedFacts facts;
+  core::Analysis facts;
   facts.waveform.assign(5, 0);
   EXPECT_FALSE(decode_facts(encode_reply(facts)));
   facts.waveform.clear();
