@@ -74,7 +74,9 @@ it('says that the music is safe, and shows the folders of both nodes', async () 
     [music, 'node2'],
     [friendsMusic, 'node1'],
   ]) {
-    expect(await card(path).innerText()).toMatch(new RegExp(`Backed up\\s+100%\\s+Copies on\\s+${copies}`));
+    // Both nodes of this test share a disk.
+    const text = (await card(path).innerText()).replace('The backup is on the same disk as the folder.', '');
+    expect(text).toMatch(new RegExp(`Backed up\\s+100%\\s+Copies on\\s+${copies}`));
   }
   expect(await card('node2').innerText()).toMatch(/Online.* used · .* free/s);
   await page.getByText('Nobody is notified').waitFor();
