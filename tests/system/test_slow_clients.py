@@ -24,7 +24,12 @@ def long_song(node, long_tune):
 
 
 def open_files(node):
-    return len(list(Path(f"/proc/{node.process.pid}/fd").iterdir()))
+    """Without the sound vectors' database, which opens when the first analysis ends."""
+    count = 0
+    for link in Path(f"/proc/{node.process.pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            count += not link.readlink().name.startswith("sound-")
+    return count
 
 
 def test_many_slow_listeners_cost_little_and_hinder_nobody(node, long_song, long_tune):

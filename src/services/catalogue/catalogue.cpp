@@ -2,6 +2,7 @@
 #include "services/catalogue/catalogue.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -288,11 +289,12 @@ Result<core::ArtistDetail> Catalogue::artist(core::ArtistId id) const {
                   " FROM appearances CROSS JOIN albums ON albums.position = appearances.album "
                   "WHERE appearances.artist = ?1 AND appearances.album NOT IN (SELECT album FROM "
                   "album_artists WHERE artist = ?1) "
-                  "ORDER BY " KADENZA_ORIGINAL_YEAR " DESC, appearances.album DESC LIMIT ?2",
+                  "ORDER BY appearances.album DESC LIMIT ?2",
                   row.position, kDetailRowsMax);
     KADENZA_TRY_VOID(read_all(appears, read_album, others));
     const bool more_own = take_items(std::move(own), detail.albums);
     const bool more_others = take_items(std::move(others), detail.appears_on);
+    std::ranges::stable_sort(detail.appears_on, std::greater(), &core::Album::original_year);
     detail.partial = more_own || more_others;
     return detail;
   });

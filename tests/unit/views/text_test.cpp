@@ -115,7 +115,7 @@ TEST(ToJson, GivesEveryMemberOfASong) {
   auto song = testing::make_song("Title", "Artist", "", "bytes");
   song.properties = {core::AudioFormat::kFlac, std::chrono::milliseconds(1500), 900'000, 44'100, 2, 16};
   const auto object = boost::json::parse(to_json(song)).as_object();
-  EXPECT_EQ(object.size(), 56U);
+  EXPECT_EQ(object.size(), 57U);
   EXPECT_EQ(object.at("id").as_string(), song.id.text());
   EXPECT_TRUE(object.at("album_id").is_null());
   EXPECT_TRUE(object.at("year").is_null());

@@ -209,7 +209,7 @@ bool is_stray_of(const OpenGroup& group, const TrackClues& clues, std::size_t al
   });
 }
 
-/// Most of its songs are tracks of the group; or some are, and the others only fill gaps in its numbers.
+/// Most of its songs are tracks of the group; or those that are not only fill gaps in its numbers.
 /// Another performance has the same titles, but of several hardly one with the same length.
 bool is_version_of(const OpenGroup& group, const std::vector<TrackClues>& album) {
   std::size_t matched = 0, exact = 0, fillers = 0;

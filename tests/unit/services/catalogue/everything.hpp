@@ -20,6 +20,10 @@ namespace kadenza::services {
 
 /// Turns the current library.db into one of schema version 9.
 inline constexpr const char* kUndoDatesAdded = R"sql(
+  DROP TABLE group_members; DROP INDEX albums_by_fold; DROP INDEX artists_by_fold;
+  ALTER TABLE albums DROP COLUMN title_fold; ALTER TABLE albums DROP COLUMN artist_fold;
+  ALTER TABLE albums DROP COLUMN release_type; ALTER TABLE artists DROP COLUMN fold;
+  DELETE FROM totals WHERE name = 'group_changes';
   DROP INDEX song_lists_recent; DROP INDEX songs_without_album; ALTER TABLE songs DROP COLUMN recency;
   ALTER TABLE song_lists DROP COLUMN recency; ALTER TABLE albums DROP COLUMN added;
   UPDATE album_lists SET newest = (SELECT newest FROM albums WHERE position = album);
