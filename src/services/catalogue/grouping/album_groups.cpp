@@ -164,15 +164,29 @@ std::optional<std::size_t> find_track(const OpenGroup& group, const TrackClues& 
   return best ? std::optional(std::get<std::size_t>(*best)) : std::nullopt;
 }
 
-/// Once albums are known to be one, title and place suffice: a rip may be cut short, or include a hidden
-/// track.
-std::optional<std::size_t> find_by_place(const OpenGroup& group, const TrackClues& clues) {
-  for (std::size_t i = 0; i < group.tracks.size() && !clues.generic && !clues.classical && !clues.repeated;
-       ++i) {
-    const TrackClues& first = *group.tracks[i].front();
-    if (first.title == clues.title && first.artist == clues.artist &&
-        first.song->album_id() != clues.song->album_id() && !have_other_notes(first, clues) &&
-        have_same_place(first.song->tags, clues.song->tags))
+/// Once albums are known to be one, less evidence suffices: a rip may be cut short, include a hidden track,
+/// lack its numbers or have misspelt titles.
+bool is_likely_same(const TrackClues& a, const TrackClues& b) {
+  if (a.generic || a.classical || a.marks != b.marks || a.artist != b.artist) return false;
+  const core::Tags &ours = a.song->tags, &theirs = b.song->tags;
+  const auto gap = gap_between(a, b);
+  if ((ours.track == 0) != (theirs.track == 0)) {
+    if (gap > (a.title == b.title ? kSameTrackGap : seconds(1))) return false;
+  } else if (a.repeated || a.origin == b.origin || !have_same_place(ours, theirs) ||
+             (gap > kSameTrackGap && (a.title != b.title || a.song->album_id() == b.song->album_id()))) {
+    return false;
+  }
+  return are_alike(a.title, b.title) && !have_other_notes(a, b);
+}
+
+std::optional<std::size_t> find_likely(const OpenGroup& group, const TrackClues& clues) {
+  const auto is_likely = [&](const TrackClues* copy) { return is_likely_same(clues, *copy); };
+  const auto is_own_other = [&](const TrackClues* copy) {
+    return copy->origin == clues.origin && !is_likely(copy);
+  };
+  for (std::size_t i = 0; i < group.tracks.size(); ++i) {
+    if (std::ranges::any_of(group.tracks[i], is_likely) &&
+        std::ranges::none_of(group.tracks[i], is_own_other))
       return i;
   }
   return std::nullopt;
@@ -292,7 +306,7 @@ std::vector<AlbumGroup> group_albums(std::span<const AlbumSongs> albums) {
     group->versions.push_back(entry.second.first);
     for (const TrackClues& clues : songs) {
       auto track = find_track(*group, clues);
-      if (!track) track = find_by_place(*group, clues);
+      if (!track) track = find_likely(*group, clues);
       (track ? group->tracks[*track] : group->tracks.emplace_back()).push_back(&clues);
     }
   }

@@ -126,6 +126,13 @@ TEST_F(Grouping, KeepsAlbumsThatOnlyLookAlikeApart) {
 TEST_F(Grouping, JoinsWhatStoresAndTaggersNameDifferently) {
   auto cut = rip_of("bob", "Bells", "IV!"), original = rip_of("ana", "Bells", "IV");
   cut.back().properties.duration /= 2;
+  auto sloppy = rip_of("eva", "Bells", "IV?", 5);
+  sloppy[0].tags.title = "Harbor";
+  sloppy[0].tags.track = 0;
+  sloppy[1].tags.title = "Lanter";
+  sloppy[1].properties.duration += std::chrono::seconds(9);
+  for (auto& song : sloppy) song.id = song.tags.song_id();
+  add(sloppy);
   for (auto& song : original) song.tags.year = 1971;
   auto deluxe = rip_of("eva", "Bells", "IV 20th Anniversary Edition", 5);
   for (auto& song : deluxe) song.tags.year = 1991;
