@@ -47,7 +47,7 @@ struct TrackClues {
 
 struct OpenGroup {
   std::vector<const AlbumSongs*> versions;
-  std::vector<std::vector<const TrackClues*>> tracks;  ///< the first of each is compared
+  std::vector<std::vector<const TrackClues*>> tracks;  ///< the copies of each
 };
 
 std::uint16_t disc_or_first(const core::Tags& tags) {
@@ -156,7 +156,13 @@ std::optional<std::size_t> find_track(const OpenGroup& group, const TrackClues& 
     const auto is_other_track = [&](const TrackClues* copy) {
       return copy->origin == clues.origin && !is_same_track(*copy, clues);
     };
-    if (!is_same_track(first, clues) || std::ranges::any_of(group.tracks[i], is_other_track)) continue;
+    // The first copy may be the one with the worst tags.
+    const auto is_match = [&](const TrackClues* copy) {
+      return (copy == &first || gap_between(*copy, clues) <= kSameRipGap) && is_same_track(*copy, clues);
+    };
+    if (std::ranges::none_of(group.tracks[i], is_match) ||
+        std::ranges::any_of(group.tracks[i], is_other_track))
+      continue;
     const std::tuple fit(first.title != clues.title, !have_same_place(first.song->tags, clues.song->tags),
                          gap_between(first, clues), i);
     if (!best || fit < *best) best = fit;
@@ -171,7 +177,7 @@ bool is_likely_same(const TrackClues& a, const TrackClues& b) {
   const core::Tags &ours = a.song->tags, &theirs = b.song->tags;
   const auto gap = gap_between(a, b);
   if ((ours.track == 0) != (theirs.track == 0)) {
-    if (gap > (a.title == b.title ? kSameTrackGap : seconds(1))) return false;
+    if (gap > (a.title == b.title ? kSameTrackGap : kSameRipGap)) return false;
   } else if (a.repeated || a.origin == b.origin || !have_same_place(ours, theirs) ||
              (gap > kSameTrackGap && (a.title != b.title || a.song->album_id() == b.song->album_id()))) {
     return false;
