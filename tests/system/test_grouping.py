@@ -176,3 +176,12 @@ def test_an_upgrade_groups_the_library_and_an_app_keeps_its_songs(new_node, pre_
     assert eva.do("PATCH", "/me/profile", {"grouped": True})["grouped"]
     assert len(synced()) == 3
     assert [app.getSong(id=song)["song"]["id"] for song in before] == before
+
+
+def test_stray_songs_with_wrong_numbers_and_years_join_their_album(new_node, tmp_path):
+    node = new_node(standalone=True)
+    for path in rip(tmp_path, "Björk", "Tides", year=1993):
+        node.stored(path)
+    for artist, title in (("Bjork", "Zephyr"), ("The Bjork", "Meadow")):
+        node.stored(mp3.tune(next(SEEDS), 5, title=title, artist=artist, album="Tides", track=1, year=2004))
+    assert shown(User.create(node, "eva")) == [[1, 2, 3, 4]]

@@ -200,18 +200,18 @@ std::optional<std::size_t> find_likely(const OpenGroup& group, const TrackClues&
 
 /// Whether one track in common says that the albums are one. Many albums have an "Intro", mono mixes have the
 /// lengths of the stereo ones, and a band plays its songs at the same pace in another year.
-bool is_telling(const TrackClues& a, const TrackClues& b) {
+bool is_telling(const TrackClues& a, const TrackClues& b, bool is_lone_song) {
   static const std::uint32_t mono = core::variant_marks("mono");
   const core::Tags &ours = a.song->tags, &theirs = b.song->tags;
   if (((a.marks ^ b.marks) & mono) != 0) return false;
   if (ours.year == theirs.year || ours.year == 0 || theirs.year == 0) return true;
   if (a.title == "intro" || a.title == "outro" || a.title == "interlude") return false;
   return ours.track == theirs.track || ours.track == 0 || theirs.track == 0 ||
-         2 * gap_between(a, b) < seconds(1);
+         gap_between(a, b) < (is_lone_song ? kSameRipGap : std::chrono::milliseconds(500));
 }
 
 /// Whether a song would be on the group's album but for the spelling: its title and number are free, and
-/// nothing says that it is from another release. A song or two often have a wrong year or no number.
+/// nothing says that it is from another release. A song or two often have a wrong year or number.
 bool is_stray_of(const OpenGroup& group, const TrackClues& clues, std::size_t album_songs) {
   const core::Tags &ours = group.tracks.front().front()->song->tags, &theirs = clues.song->tags;
   const auto title = core::fold_title(theirs.album), artist = core::fold_name(theirs.listed_artist());
@@ -224,8 +224,8 @@ bool is_stray_of(const OpenGroup& group, const TrackClues& clues, std::size_t al
     return false;
   return std::ranges::none_of(group.tracks, [&](const auto& track) {
     const core::Tags& known = track.front()->song->tags;
-    return are_alike(track.front()->title, clues.title) || have_same_place(known, theirs) ||
-           (!is_loose && (known.track == 0 || theirs.track == 0));
+    return are_alike(track.front()->title, clues.title) ||
+           (!is_loose && (have_same_place(known, theirs) || known.track == 0 || theirs.track == 0));
   });
 }
 
@@ -242,7 +242,7 @@ bool is_version_of(const OpenGroup& group, const std::vector<TrackClues>& album)
     };
     if (const auto track = find_track(group, clues)) {
       ++matched;
-      telling = telling || is_telling(*group.tracks[*track].front(), clues);
+      telling = telling || is_telling(*group.tracks[*track].front(), clues, album.size() == 1);
       exact += gap_between(*group.tracks[*track].front(), clues) <= kSameRipGap ? 1 : 0;
     } else if (std::ranges::none_of(group.tracks, is_in_the_way)) {
       ++fillers;
