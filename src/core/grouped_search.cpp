@@ -73,11 +73,17 @@ Task<Result<SearchResults>> grouped_search(MusicLibrary& library, SearchRequest 
   co_await add_composers_albums(library, request, results, deadline);
   LookupRequest lookup;
   lookup.best_effort = lookup.grouped = true;
-  for (const auto& match : results.songs) lookup.songs.push_back(match.item.id);
+  KADENZA_CO_TRY(const auto groups, co_await library.groups(deadline));
+  const auto has_copies = [&](const Match<Song>& match) {
+    return !groups->group_of(ItemRef::of(match.item.id)).empty();
+  };
+  if (std::ranges::any_of(results.songs, has_copies)) {
+    for (const auto& match : results.songs) lookup.songs.push_back(match.item.id);
+  }
   for (const auto& match : results.albums) lookup.albums.push_back(match.item.id);
   for (const auto& match : results.artists) lookup.artists.push_back(match.item.id);
   KADENZA_CO_TRY(auto leads, co_await library.lookup(std::move(lookup), deadline));
-  take_leads(results.songs, leads.songs);
+  if (!leads.songs.empty()) take_leads(results.songs, leads.songs);
   take_leads(results.albums, leads.albums);
   take_leads(results.artists, leads.artists);
   std::erase_if(results.albums, [](const Match<Album>& match) { return match.item.title.empty(); });

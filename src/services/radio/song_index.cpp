@@ -23,8 +23,8 @@ namespace kadenza::services::radio {
 namespace {
 
 constexpr std::size_t kFitSample = 1024;
-/// Radii are computed for at least so many of the nearest songs.
-constexpr std::size_t kShortlist = 500;
+/// Radii are computed for at least so many of the nearest songs. In a large library few are known yet.
+constexpr std::size_t kShortlist = 500, kLargeShortlist = 150;
 /// A library of up to so many songs is standardised again after every change; a larger one once a tenth has
 /// changed.
 constexpr std::size_t kAlwaysFitted = 5000;
@@ -200,8 +200,11 @@ std::vector<SongIndex::Entry*> SongIndex::entries_of(const std::vector<core::Son
   std::vector<Entry*> found;
   if (ids.empty()) return found;
   const std::unordered_set wanted(ids.begin(), ids.end());
+  std::array<bool, 256> first_bytes{};  // spares most lookups
+  for (const auto& id : ids) first_bytes[id.bytes[0]] = true;
   for (auto& entry : entries_) {
-    if (entry.state != State::kEmpty && wanted.contains(entry.id)) found.push_back(&entry);
+    if (first_bytes[entry.id.bytes[0]] && entry.state != State::kEmpty && wanted.contains(entry.id))
+      found.push_back(&entry);
   }
   std::ranges::sort(found, {}, &Entry::id);
   return found;
@@ -258,7 +261,8 @@ std::vector<SongIndex::Hit> SongIndex::find(const Query& query) {
            !(query.other_artists && artists.contains(entry.artist));
   };
 
-  Best nearest(query.nearest == 0 ? 0 : std::max(kShortlist, 2 * query.nearest), query.allows);
+  const auto shortlist = entries_.size() <= kAlwaysFitted ? kShortlist : kLargeShortlist;
+  Best nearest(query.nearest == 0 ? 0 : std::max(shortlist, 2 * query.nearest), query.allows);
   Best by_artist(query.related, query.allows), by_genre(query.related, query.allows),
       any(query.any, query.allows);
   for (auto& entry : entries_) {
