@@ -75,7 +75,8 @@ def grouping_rows(bench: Any) -> Iterator[Row]:
     for songs in (20_000, 1_000_000):
         node = datasets.standalone(bench, f"grouping-{songs}", datasets.catalogue(bench, songs))
         for path, params in GROUPED_LISTS.items():
-            pairs = [[milliseconds(node, path, grouped=flag, **params) for flag in ("true", "false")] for _ in range(200)]
+            pairs = [[milliseconds(node, path, grouped=flag, **params) for flag in ("true", "false")]
+                     for _ in range(200)]
             ratio = statistics.median(grouped / plain for grouped, plain in pairs)
             yield Row(f"grouped {path}, {songs:,} songs", "ms", [pair[0] for pair in pairs],
                       target="≤ 1.2 × ungrouped",
