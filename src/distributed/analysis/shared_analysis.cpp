@@ -20,13 +20,39 @@ namespace {
 constexpr std::chrono::seconds kAnalysisLookupTimeout{3};
 constexpr std::chrono::seconds kAnalysisComputeTimeout{120};
 
-std::optional<core::DerivedFacts> valid_facts(const std::string& encoded) {
+std::optional<core::DerivedFacts> valid_facts(const v1::AnalysisReply& reply) {
+  const auto& encoded = reply.facts();
   auto facts = services::catalogue::decode_facts(std::vector<std::uint8_t>(encoded.begin(), encoded.end()));
   if (!facts || facts->damaged) return std::nullopt;
   if (!facts->waveform.empty() && facts->waveform.size() != core::kWaveformPoints) return std::nullopt;
   const auto loudness = facts->loudness.value_or(core::Loudness());
   if (!std::isfinite(loudness.integrated_lufs + loudness.true_peak + loudness.range_lu)) return std::nullopt;
   return facts;
+}
+
+std::optional<core::SoundVector> valid_sound(const v1::SoundReply& reply) {
+  const auto& bytes = reply.row().vector();
+  if (!reply.has_row() || (!bytes.empty() && bytes.size() != core::kSoundBytes)) return std::nullopt;
+  return core::SoundVector(bytes.begin(), bytes.end());
+}
+
+/// Asks the other nodes in turn; to `compute`, only those before this one.
+template <class Request, class Reply, class T>
+core::Task<std::optional<T>> first_result(const SharedAnalysis::Parts& parts,
+                                          const std::vector<kademlia::Contact>& nodes, const Request& wanted,
+                                          bool compute, std::optional<T> (*valid)(const Reply&)) {
+  for (const auto& node : nodes) {
+    const bool is_self = node.id == parts.directory.self().id;
+    if (is_self && compute) break;
+    if (is_self) continue;
+    const core::Deadline deadline =
+        parts.clock.now() + (compute ? kAnalysisComputeTimeout : kAnalysisLookupTimeout);
+    const auto reply = co_await peers::call(parts.peers, node, wanted, deadline);
+    if (!reply && reply.error().code == core::Errc::kCancelled) break;
+    if (!reply) continue;
+    if (auto result = valid(*reply)) co_return result;
+  }
+  co_return std::nullopt;
 }
 
 core::Task<core::Result<v1::AnalysisReply>> serve_analysis(services::library::Analyser& analyser,
@@ -96,18 +122,7 @@ core::Task<std::optional<core::DerivedFacts>> SharedAnalysis::request(const core
   if (recording) wanted.set_recording(messages::bytes_of(*recording));
   wanted.set_compute(compute);
   const auto nodes = co_await nodes_of(song);
-  for (const auto& node : nodes) {
-    const bool is_self = node.id == parts_.directory.self().id;
-    if (is_self && compute) break;
-    if (is_self) continue;
-    const core::Deadline deadline =
-        parts_.clock.now() + (compute ? kAnalysisComputeTimeout : kAnalysisLookupTimeout);
-    const auto reply = co_await peers::call(parts_.peers, node, wanted, deadline);
-    if (!reply && reply.error().code == core::Errc::kCancelled) break;
-    if (!reply) continue;
-    if (auto facts = valid_facts(reply->facts())) co_return facts;
-  }
-  co_return std::nullopt;
+  co_return co_await first_result(parts_, nodes, wanted, compute, valid_facts);
 }
 
 core::Task<std::optional<core::DerivedFacts>> SharedAnalysis::delegate(const core::Song& song) {
@@ -124,23 +139,10 @@ core::Task<std::optional<core::SoundVector>> SharedAnalysis::sound(const core::S
   wanted.set_version(core::kSoundVersion);
   wanted.set_key(core::sound_key(song));
   const auto nodes = co_await nodes_of(song);
-  for (int pass = 0; pass < 2; ++pass) {
-    const bool compute = pass == 1;
-    if (compute) wanted.set_compute(messages::bytes_of(song.id));
-    for (const auto& node : nodes) {
-      const bool is_self = node.id == parts_.directory.self().id;
-      if (is_self && compute) break;
-      if (is_self) continue;
-      const core::Deadline deadline =
-          parts_.clock.now() + (compute ? kAnalysisComputeTimeout : kAnalysisLookupTimeout);
-      const auto reply = co_await peers::call(parts_.peers, node, wanted, deadline);
-      if (!reply || !reply->has_row()) continue;
-      const auto& bytes = reply->row().vector();
-      if (bytes.empty() || bytes.size() == core::kSoundBytes)
-        co_return core::SoundVector(bytes.begin(), bytes.end());
-    }
-  }
-  co_return std::nullopt;
+  auto known = co_await first_result(parts_, nodes, wanted, false, valid_sound);
+  if (known) co_return known;
+  wanted.set_compute(messages::bytes_of(song.id));
+  co_return co_await first_result(parts_, nodes, wanted, true, valid_sound);
 }
 
 }  // namespace kadenza::distributed
