@@ -168,8 +168,15 @@ core::Task<Documents::Reading> Documents::read_replicas(core::DocumentId id, cor
                                                                   hurry](Candidate from) {
     return self->read_copy(std::move(from), id, deadline, hurry);
   };
-  const auto gathered =
-      co_await gather<Held>(strand_, read.order, settings.replicas_in_use(), wanted, has_copy, ask);
+  // With all candidates online, the replicas and as many fallback replicas show that a document does not
+  // exist.
+  const std::function<bool(const Held&)> is_absent = [](const Held& held) {
+    return !held.document && held.synchronised;
+  };
+  const bool all_online = online >= std::min<std::size_t>(parts_.enrolled(), settings.candidates);
+  const std::size_t absences = all_online ? std::size_t{2} * settings.replicas_in_use() : SIZE_MAX;
+  const auto gathered = co_await gather<Held>(strand_, read.order, settings.replicas_in_use(), wanted,
+                                              has_copy, ask, absences, is_absent);
 
   Reading reading;
   auto& seen = reading.seen;

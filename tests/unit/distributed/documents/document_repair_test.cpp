@@ -9,9 +9,11 @@
 #include <utility>
 #include <vector>
 
+#include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
 #include "distributed/documents/documents.hpp"
+#include "distributed/documents/gather.hpp"
 #include "distributed/documents/methods.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/repair/repair_messages.hpp"
@@ -272,6 +274,32 @@ TEST_F(DocumentRepairTest, ADrainCountsAChangeThatCameAfterItsLastHandoff) {
   EXPECT_EQ(left(), 1U);
   ASSERT_TRUE(eventually(1min, [&] { return left() == 0; }));
   EXPECT_TRUE(is_on_all_replicas(second));
+}
+
+/// How many of the candidates are asked. Each has a copy (c), proves its absence (a), cannot tell (u) or
+/// fails (f).
+std::size_t asked_of(std::string replies) {
+  boost::asio::io_context io;
+  const auto strand = boost::asio::make_strand(boost::asio::any_io_executor(io.get_executor()));
+  std::size_t asked = 0;
+  const auto call = [&](placement::Candidate) -> core::Task<Result<char>> {
+    const char reply = replies.at(asked++);
+    if (reply == 'f') co_return core::fail(core::Errc::kUnavailable);
+    co_return reply;
+  };
+  auto done = core::spawn_future(
+      strand, gather<char>(
+                  strand, std::vector<placement::Candidate>(replies.size()), 3, 2,
+                  [](char reply) { return reply == 'c'; }, call, 6, [](char reply) { return reply == 'a'; }));
+  io.run();
+  done.get();
+  return asked;
+}
+
+TEST(Gather, StopsEarlyOnlyIfEveryReplyProvesAnAbsence) {
+  EXPECT_EQ(asked_of("aaaaaaaaaa"), 6U);
+  for (const char* replies : {"aaaaacaaaa", "aaaaauaaaa", "faaaaaaaaa"})
+    EXPECT_EQ(asked_of(replies), 10U) << replies;
 }
 
 }  // namespace
