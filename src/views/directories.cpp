@@ -20,6 +20,8 @@ using core::FolderTree;
 using JsonResult = core::Task<core::Result<std::string>>;
 
 constexpr std::size_t kSongDirectoriesMax = 100;
+/// The path of a real directory is 0 or odd.
+constexpr std::uint64_t kTopSongsPath = 2;
 
 /// The positions of a page in a list of `size` items. A cursor is a position.
 struct Positions {
@@ -167,13 +169,41 @@ core::Task<core::Result<std::vector<core::BrowsableFolder>>> browsable_folders(E
   co_return co_await environment.folders->trees().folders(deadline);
 }
 
+OpenDirectory top_songs(std::shared_ptr<const FolderTree> tree) {
+  struct Owner {
+    std::shared_ptr<const FolderTree> tree;
+    std::string name;
+    FolderTree::Directory directory;
+  };
+  const auto owner = std::make_shared<Owner>();
+  owner->tree = std::move(tree);
+  owner->name = '[' + owner->tree->folder.name + ']';
+  auto& directory = owner->directory;
+  directory.path = kTopSongsPath;
+  directory.name = owner->name;
+  const auto& root = owner->tree->root();
+  directory.end = directory.own_end = root.own_end;
+  directory.duration = root.duration;
+  for (const auto child : root.children) directory.duration -= owner->tree->directories[child].duration;
+  return {std::shared_ptr<const FolderTree>(owner, owner->tree.get()), &directory};
+}
+
+std::unexpected<core::Error> incomplete_tree() {
+  return core::fail(
+      core::Errc::kUnavailable,
+      core::message(
+          "directories_incomplete",
+          "Too few nodes are online to list all of this folder. Browse by tags, or try again later."));
+}
+
 core::Task<core::Result<OpenDirectory>> open_directory(Environment& environment, core::DirectoryId id,
                                                        core::Deadline deadline) {
   if (environment.folders == nullptr) co_return core::no_such_directory();
   OpenDirectory open;
   KADENZA_CO_TRY(open.tree, co_await environment.folders->trees().tree(id.folder, deadline));
+  if (id.path == kTopSongsPath) co_return top_songs(std::move(open.tree));
   open.directory = open.tree->find(id.path);
-  if (open.directory == nullptr) co_return core::no_such_directory();
+  if (open.directory == nullptr) co_return open.tree->partial ? incomplete_tree() : core::no_such_directory();
   co_return open;
 }
 

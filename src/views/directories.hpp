@@ -23,8 +23,13 @@ core::Task<core::Result<std::vector<core::BrowsableFolder>>> browsable_folders(E
 
 struct OpenDirectory {
   std::shared_ptr<const core::FolderTree> tree;
-  const core::FolderTree::Directory* directory = nullptr;  ///< in `tree`; not null
+  const core::FolderTree::Directory* directory = nullptr;  ///< lives as long as `tree`; not null
 };
+/// A virtual directory that has the root's own songs and no subdirectories. Its id can be opened.
+OpenDirectory top_songs(std::shared_ptr<const core::FolderTree> tree);
+/// For what a partial tree cannot tell.
+std::unexpected<core::Error> incomplete_tree();
+
 core::Task<core::Result<OpenDirectory>> open_directory(Environment& environment, core::DirectoryId id,
                                                        core::Deadline deadline);
 /// A malformed id is not found.

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,8 +31,17 @@ struct FolderGauges {
   std::uint64_t pending_bytes = 0, suspect_files = 0, unreadable = 0;
 };
 
-/// The HTTP server's interface to this node's library folders. It can report on them, rescan them and accept
-/// changes, but cannot add one. Thread-safe.
+/// What a folder's owner may ask for over HTTP.
+struct FolderActions {
+  std::optional<bool> browsable = {};
+  std::optional<bool> paused = {};  ///< all background sending of this node
+  bool verify = false;              ///< start a restore test
+
+  bool empty() const { return !browsable.has_value() && !paused.has_value() && !verify; }
+};
+
+/// The HTTP server's interface to this node's library folders. It can report on them, rescan them and act
+/// for their owners, but cannot add one. Thread-safe.
 class FolderSource {
  public:
   virtual ~FolderSource() = default;
@@ -45,6 +55,10 @@ class FolderSource {
   virtual core::Task<std::vector<FolderGauges>> gauges() = 0;
   /// The JSON of GET /api/v1/folders/{id}/changes. kNotFound unless this node reads the folder.
   virtual core::Task<core::Result<std::string>> changes(std::string id, core::Principal by) = 0;
+  /// Does `actions`, and returns the JSON of GET /api/v1/folders/{id}/controls. kNotFound as above.
+  /// kForbidden if there are any, unless `by` owns the folder.
+  virtual core::Task<core::Result<std::string>> controls(std::string id, FolderActions actions,
+                                                         core::Principal by) = 0;
   /// Never null. It may be a minute old.
   virtual core::Task<std::shared_ptr<const core::Collections>> collections() = 0;
   /// Moves the earlier audio of these changed files to the trash, and returns their number. kForbidden unless

@@ -8,10 +8,11 @@ import unicodedata
 import zipfile
 
 import pytest
+import requests
 from cluster import Cluster
 from fixtures import collection, mp3
 from kadenza import assert_problem, wait_until
-from subsonic import new_app
+from subsonic import ACCOUNT_PASSWORD, new_app
 from test_browse import pages
 from test_folder_backup import add, said, wait_backed_up, write_collection
 from test_folders import folder, wait_song, write_album
@@ -21,22 +22,32 @@ def music_folders(app):
     return {one["name"]: one["id"] for one in app.getMusicFolders()["musicFolders"]["musicFolder"]}
 
 
-def walk(app, number):
-    """Pairs of a path and a child, for every directory and song of a music folder, in the order of an app."""
+def walk(app, number, client="tests"):
+    """Pairs of a path and a child, for every real directory and song of a music folder, in the order of an app.
+    Only the REST API tells the names of the files."""
+    if "token" not in vars(app):
+        login = {"user": app.user, "password": ACCOUNT_PASSWORD}
+        app.token = requests.post(f"{app.url}/api/v1/session", json=login, timeout=60).json()["token"]
+
+    def files_in(directory):
+        listed = app.http.get(f"{app.url}/api/v1/directories/{directory}",
+                              headers={"Authorization": f"Bearer {app.token}"}).json()["items"]
+        return {one["song"]["id"]: one["file"] + (f"#{one['cue_track']}" if "cue_track" in one else "")
+                for one in listed if "song" in one}
 
     def below(path, children, parent):
         for child in children:
             assert parent in (None, child["parent"])
-            name = child["title"] if child["isDir"] else child["path"].rsplit("/", 1)[1]
+            name = child["title"] if child["isDir"] else files_in(child["parent"])[child["id"]]
             yield path + name, child
             if child["isDir"]:
                 yield from inside(f"{path}{name}/", child["id"])
 
     def inside(path, directory):
-        return below(path, app.getMusicDirectory(id=directory)["directory"]["child"], directory)
+        return below(path, app.getMusicDirectory(id=directory, c=client)["directory"]["child"], directory)
 
-    indexes = app.getIndexes(musicFolderId=number)["indexes"]
-    for top in (artist for index in indexes["index"] for artist in index["artist"]):
+    indexes = app.getIndexes(musicFolderId=number, c=client)["indexes"]
+    for top in (artist for index in indexes["index"] for artist in index["artist"] if artist["name"][0] != "["):
         yield top["name"], top | {"isDir": True}
         yield from inside(top["name"] + "/", top["id"])
     yield from below("", indexes["child"], None)
@@ -74,10 +85,11 @@ def test_a_friends_tree_is_what_find_shows_while_her_node_is_off(new_node, tmp_p
     number = wait_until(lambda: music_folders(app).get("Ana's shelves"), "the folder is offered")
     walked = dict(walk(app, number))
     paths = [path for path, child in walked.items() if not child["isDir"]]
-    tracks = [f"Ana/Live/image - 0{n} Ana {n}.flac" for n in (1, 2)]
-    found = find(music, "*.mp3", "*.flac")
-    found[found.index("Phone/01.mp3")] = "Phone/01.flac"  # its song plays the lossless file
-    assert sorted(paths) == sorted(found + tracks)
+    assert sorted(paths) == sorted(find(music, "*.mp3", "*.flac") + ["Ana/Live/image.wav#1", "Ana/Live/image.wav#2"])
+    # The song of Phone/01.mp3 plays the lossless file.
+    for path, names in {"Phone": ["Phone/01.flac"],
+                        "Ana/Live": [f"Live/image - 0{n} Ana {n}.flac" for n in (1, 2)]}.items():
+        assert zipfile.ZipFile(io.BytesIO(app.raw("download", id=walked[path]["id"]).content)).namelist() == names
     assert [path for path in paths if path.startswith("Box")] == [
         f"Box/CD{disc}/{track} <&>.mp3" for disc in (1, 2, 10) for track in (2, 10)
     ]
@@ -222,3 +234,118 @@ def test_a_directory_stands_for_its_album_but_shares_only_its_songs(shelves):
     assert [artist["name"] for letter in index for artist in letter["artist"]] == ["Ana", "Lone Ana"]
     for wrong in ("dir-", "dir-1-0", root + "1"):
         assert app.error("getMusicDirectory", id=wrong) == 70
+
+
+def cache_name(song):
+    """What DSub and Ultrasonic name a download after."""
+    return song["path"].rsplit("/", 1)[0], song.get("track"), song["title"], song["suffix"]
+
+
+@pytest.fixture(scope="module")
+def crates(new_module_node, tmp_path_factory):
+    """An app, the number of a folder whose paths differ from its tags, and its root."""
+    node, root = new_module_node(standalone=True), tmp_path_factory.mktemp("crates")
+    for album, year, colour in (("Red", "1999", "red"), ("Green", "2004", "green")):
+        collection.picture(root / "Ana" / album / "folder.jpg", colour)
+        for disc in "12":
+            collection.track(root / f"Ana/{album}/CD{disc}/a.mp3", f"{album} {disc}", "Ana", album, date=year)
+    collection.track(root / "Ben/Debut/FLAC/a.flac", "First", "Ben", "Debut")
+    collection.track(root / "Cat/Solo/a.mp3", "Alone", "Cat", "Solo")
+    for path, colour in (("Ana/folder.jpg", "blue"), ("Ben/folder.jpg", "white"), ("Ben/artist.jpg", "black"),
+                         ("folder.jpg", "grey"), ("Cat/Solo/folder.jpg", "pink")):
+        collection.picture(root / path, colour)
+    for album, titles in (("Tides", "Harbour Meadow"), ("Tides (Deluxe Edition)", "Lantern Harbour Meadow")):
+        for n, title in enumerate(titles.split(), 1):
+            collection.track(root / f"Rips/{album}/{n}.mp3", title, "Dan", album, tracknumber=str(n))
+    for disc in "12":
+        collection.track(root / f"Fay/Live/CD{disc}/a.mp3", "Intro", "Fay", "Live", tracknumber="1", discnumber=disc)
+    collection.track(root / "top.mp3", "Top", "Eva")
+    folder(node, "add", root, "--browsable", "--no-guess", "--label", "Crates")
+    app = new_app(node, "ben")
+    return app, music_folders(app)["Crates"], root
+
+
+@pytest.mark.parametrize("client", ["DSub", "Ultrasonic"])
+def test_a_song_is_cached_under_one_name_in_every_list(crates, client):
+    app, number, _ = crates
+    walked = dict(walk(app, number, client))
+    assert walked["Ben/Debut/FLAC/a.flac"]["path"] == "Ben/Debut/First.flac"
+    in_folder = app.search3(query="", musicFolderId=number, c=client)["searchResult3"]["song"]
+    for song in in_folder + [child for child in walked.values() if not child["isDir"]]:
+        assert cache_name(song) == cache_name(app.getSong(id=song["id"], c=client)["song"])
+    assert (walked["Rips/Tides/1.mp3"]["track"], dict(walk(app, number))["Rips/Tides/1.mp3"]["track"]) == (2, 1)
+
+
+def test_dsub_caches_equal_titles_of_two_discs_apart(crates):
+    app, number, _ = crates
+
+    def directories(client):
+        return sorted(cache_name(one)[0] for _, one in walk(app, number, client) if one.get("title") == "Intro")
+
+    first, second = directories("DSub")
+    assert first == "Fay/Live" and second.startswith("Fay/Live/")
+    assert directories("Ultrasonic") == ["Fay/Live"] * 2
+
+
+def test_a_directory_has_its_own_path_artist_year_and_picture(crates):
+    app, number, root = crates
+    walked = dict(walk(app, number))
+    discs = [walked[f"Ana/{album}/CD1"] for album in ("Red", "Green")]
+    assert [(disc["path"], disc["artist"], disc["year"]) for disc in discs] == [
+        ("Crates/Ana/Red/CD1", "Ana", 1999),
+        ("Crates/Ana/Green/CD1", "Ana", 2004),
+    ]
+    for path, picture in {"Ana": "Ana/folder.jpg", "Ana/Red/CD1": "Ana/Red/folder.jpg", "Ben": "Ben/artist.jpg",
+                          "Cat": "Cat/Solo/folder.jpg"}.items():
+        for field in ("coverArt", "id"):
+            assert app.raw("getCoverArt", id=walked[path][field]).content == (root / picture).read_bytes(), path
+    assert not walked["Cat"]["coverArt"].startswith("ar-")
+
+
+def test_the_songs_at_the_top_are_reached_through_the_index(crates):
+    app, number, _ = crates
+    top = app.getIndexes(musicFolderId=number, c="Tempus")["indexes"]["index"][0]["artist"][0]
+    assert top["name"] == "[Crates]"
+    assert [child["title"] for child in app.getMusicDirectory(id=top["id"])["directory"]["child"]] == ["Top"]
+    assert zipfile.ZipFile(io.BytesIO(app.raw("download", id=top["id"]).content)).namelist() == ["[Crates]/top.mp3"]
+    (indexes,) = app.xml("getIndexes", musicFolderId=number, c="DSub")
+    assert [child.get("title") for child in indexes.iter("child")] == ["Top"]
+    assert "[Crates]" not in [artist.get("name") for artist in indexes.iter("artist")]
+
+
+def test_a_star_on_an_album_that_holds_only_a_formats_directory_goes_to_the_album(crates):
+    app, number, _ = crates
+    app.star(id=dict(walk(app, number))["Ben/Debut"]["id"])
+    starred = app.getStarred2()["starred2"]
+    assert ([album["name"] for album in starred["album"]], starred["artist"]) == (["Debut"], [])
+
+
+def test_dsub_gets_no_listing_that_may_lack_songs(new_node, tmp_path):
+    (ben, ana, cat), music = Cluster(new_node).grow(3), tmp_path / "Music"
+    write_album(music, "One", 0, 1)
+    add(ben, music, "--browsable", "--label", "Shelves")
+    app = new_app(ben, "ben")
+    ana.kill()
+    cat.kill()
+    number = wait_until(lambda: music_folders(app).get("Shelves"), "the folder is offered")
+    wait_until(lambda: app.raw("getIndexes", musicFolderId=number).ok, "the tree is read")
+    artist = dict(walk(app, number))["Ana"]["id"]
+    refused = app.raw("getMusicDirectory", id=artist, c="DSub")
+    assert refused.status_code == 503 and "Too few nodes" in refused.text
+    assert app.getMusicDirectory(id=artist)["directory"]["partial"]
+    assert app.raw("getMusicDirectory", id=f"dir-{number}-1").status_code == 503
+
+    ana.start()
+    wait_until(lambda: app.raw("getMusicDirectory", id=artist, c="DSub").ok, "the listing is complete")
+    assert "partial" not in app.getMusicDirectory(id=artist)["directory"]
+
+
+def test_a_cut_off_node_without_replicas_does_not_call_a_folder_removed(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    ana, laptop = cluster.add(), cluster.add("--no-replicas")
+    write_album(music, "One", 0, 1)
+    add(ana, music, "--browsable", "--label", "Shelves")
+    app, at_home = new_app(laptop, "ben"), new_app(ana, "cat")
+    artist = dict(walk(at_home, music_folders(at_home)["Shelves"]))["Ana"]["id"]
+    ana.stop()
+    assert app.raw("getMusicDirectory", id=artist, c="DSub").status_code == 503

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/folded_names.hpp"
 #include "core/identity.hpp"
 #include "core/text.hpp"
 #include "rules/ingest/albums.hpp"
@@ -72,6 +73,30 @@ bool shows_artist(std::string_view folder, const PlannedSong& song) {
   const bool is_ascii = std::ranges::all_of(artist, [](unsigned char c) { return c < 0x80; });
   return is_named_after(folder, artist) || is_named_after(artist, name_of(folder)) ||
          (!is_ascii && folder == folder_of(song.album_folder));
+}
+
+/// Whether a "folder.jpg" in `folder` shows the artist. Elsewhere it is a cover, so the name must be exact.
+bool is_artists_own_folder(std::string_view folder, const PlannedSong& song) {
+  const core::Tags& tags = song.tags;
+  if (!song.album_folder.starts_with(fmt::format("{}/", folder))) return false;
+  const auto name = core::fold_name(name_of(folder));
+  const bool is_self_titled_album =
+      name == core::fold_name(tags.album) && !is_named_after(song.album_folder, tags.album);
+  return name == core::fold_name(tags.listed_artist()) && !is_self_titled_album;
+}
+
+/// By folder, inner ones first.
+using PicturesByFolder = std::multimap<std::string_view, std::size_t, std::greater<>>;
+
+PicturesByFolder pictures_named(const Folder& folder, const std::set<std::string>& stems) {
+  PicturesByFolder pictures;
+  for (std::size_t i = 0; i < folder.files.size(); ++i) {
+    const FolderFile& file = folder.files[i];
+    if (role_of(file.path) == FileRole::kPicture && stems.contains(core::lower_ascii(stem_of(file.path))) &&
+        file.size > 0 && file.size <= kFolderCoverBytesMax)
+      pictures.emplace(album_folder_of(file.path), i);
+  }
+  return pictures;
 }
 
 class CoverChooser {
@@ -153,25 +178,25 @@ void choose_covers(const Folder& folder, FolderPlan& plan) {
 }
 
 void choose_artist_pictures(const Folder& folder, FolderPlan& plan) {
-  std::multimap<std::string_view, std::size_t, std::greater<>> pictures;  // inner folders first
-  for (std::size_t i = 0; i < folder.files.size(); ++i) {
-    const FolderFile& file = folder.files[i];
-    const auto stem = core::lower_ascii(stem_of(file.path));
-    if (role_of(file.path) == FileRole::kPicture && (stem == "artist" || stem == "artista") &&
-        file.size > 0 && file.size <= kFolderCoverBytesMax)
-      pictures.emplace(album_folder_of(file.path), i);
-  }
+  const auto pictures = pictures_named(folder, {"artist", "artista"});
+  const auto folder_pictures = pictures_named(folder, {"folder"});
   std::map<std::string_view, std::set<std::string_view>> artists;  // by album folder
   for (const PlannedSong& song : plan.songs) artists[song.album_folder].insert(song.tags.listed_artist());
   std::set<std::pair<std::string_view, std::string_view>> albums;
   for (PlannedSong& song : plan.songs) {
     const auto artist = song.tags.listed_artist();
     if (song.error || song.expected_error || artist == core::kVariousArtists) continue;
-    const auto picture = std::ranges::find_if(pictures, [&](const auto& some) {
+    auto picture = std::ranges::find_if(pictures, [&](const auto& some) {
       return shows_artist(some.first, song) &&
              (artists[song.album_folder].size() == 1 || is_named_after(some.first, artist));
     });
-    if (picture == pictures.end() || !albums.emplace(artist, song.tags.album).second) continue;
+    if (picture == pictures.end()) {
+      picture = std::ranges::find_if(folder_pictures, [&](const auto& some) {
+        return some.second != song.cover && is_artists_own_folder(some.first, song);
+      });
+      if (picture == folder_pictures.end()) continue;
+    }
+    if (!albums.emplace(artist, song.tags.album).second) continue;
     song.artist_picture = picture->second;
     plan.used.insert(picture->second);
   }

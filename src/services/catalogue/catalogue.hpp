@@ -82,9 +82,7 @@ class Catalogue {
   }
   core::Result<core::Page<core::Artist>> artist_list(const core::ArtistListRequest& list) const;
   core::Result<std::shared_ptr<const core::Groups>> groups() const;
-  /// A copy in the folder of an offline node is played last, unless this node stores it. May be empty.
-  using IsOffline = std::function<bool(const core::NodeId&)>;
-  core::Result<core::AlbumDetail> grouped_album(core::AlbumId id, const IsOffline& is_offline = {}) const;
+  core::Result<core::AlbumDetail> grouped_album(core::AlbumId id) const;
   core::Result<core::ArtistDetail> grouped_artist(core::ArtistId id) const;
   core::Result<core::ArtistDetail> artist(core::ArtistId id) const;  ///< kNotFound
   core::Result<core::Page<core::Genre>> genres(const core::PageRequest& page) const;

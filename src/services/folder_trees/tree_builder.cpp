@@ -6,7 +6,11 @@
 #include <numeric>
 #include <utility>
 
+#include "core/folded_names.hpp"
 #include "core/identity.hpp"
+#include "rules/ingest/albums.hpp"
+#include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/pattern.hpp"
 
 namespace kadenza::services::folder_trees {
 namespace {
@@ -18,6 +22,13 @@ constexpr std::size_t kLookupBatch = 500;
 void drop_duplicates(std::vector<core::ItemRef>& items) {
   std::ranges::sort(items);
   items.erase(std::ranges::unique(items).begin(), items.end());
+}
+
+/// "CD1", "FLAC" or "MP3 320".
+bool is_disc_or_format(std::string_view name) {
+  static const rules::ingest::NamePattern format_pattern(
+      u"\\W*(?:flac|alac|wav|aiff?|ape|wv|dsd|dsf|mp3|aac|m4a|ogg|opus|lossless)(?:\\P{L}.*)?");
+  return rules::ingest::joins_parent(name) || format_pattern.match(name);
 }
 
 }  // namespace
@@ -65,7 +76,8 @@ void TreeBuilder::add_song(const Layout::Entry& entry, const core::Song& song) {
   const auto artist = core::ItemRef::of(song.listed_artist_id());
   // Subsonic puts a song without an album on one whose id is its artist's.
   const auto on_album = core::ItemRef::of(album.value_or(core::AlbumId{artist.id.bytes}));
-  shared_[directory_].merge({true, album ? std::optional(on_album) : std::nullopt, artist});
+  shared_[directory_].merge({true, album ? std::optional(on_album) : std::nullopt, artist, song.tags.album,
+                             std::string(song.tags.listed_artist())});
 
   auto& items = tree_.items;
   const auto note = [&items](const core::ItemRef& item) {
@@ -80,6 +92,17 @@ void TreeBuilder::add_song(const Layout::Entry& entry, const core::Song& song) {
   for (const auto& name : song.tags.credited_artists()) {
     if (name != song.tags.listed_artist()) note(core::ItemRef::of(core::artist_id(name)));
   }
+}
+
+bool TreeBuilder::is_album(const Directory& directory, const Shared& shared) const {
+  if (!shared.album) return false;
+  if (directory.own_end > directory.first || directory.children.size() != 1) return true;
+  const Directory& child = tree_.directories[directory.children.front()];
+  if (tree_.is_root(directory) || child.item != shared.album) return false;
+  // In "Ana/Ana/FLAC", the second is a self-titled album.
+  if (const auto artist = core::fold_name(shared.artist_name); core::fold_name(directory.name) == artist)
+    return core::fold_name(tree_.directories[directory.parent].name) == artist;
+  return rules::ingest::is_named_after(directory.name, shared.album_name) || is_disc_or_format(child.name);
 }
 
 core::FolderTree TreeBuilder::finish() && {
@@ -111,8 +134,7 @@ core::FolderTree TreeBuilder::finish() && {
   for (auto i = kept.size(); i-- > 0;) {
     Directory& directory = kept[i];
     const Shared& shared = shared_[old_index[i]];
-    const bool wraps = directory.own_end == directory.first && directory.children.size() == 1;
-    directory.item = shared.album && !wraps ? shared.album : shared.artist;
+    directory.item = is_album(directory, shared) ? shared.album : shared.artist;
     for (const auto child : directory.children) {
       if (directory.cover_song) break;
       directory.cover_song = kept[child].cover_song;

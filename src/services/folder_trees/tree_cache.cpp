@@ -60,7 +60,7 @@ struct TreeCache::Folder {
   core::Instant read{};
   bool is_complete = false;
   std::shared_ptr<const core::FolderTree> tree;
-  std::optional<std::uint64_t> catalogue_version;  ///< of `tree`; none if `layout` is newer
+  std::optional<std::uint64_t> catalogue_version;  ///< of `tree`; none if it must be built again
 };
 
 TreeCache::TreeCache(Parts parts)
@@ -100,6 +100,11 @@ Task<Result<void>> TreeCache::keep_folders_fresh(core::Deadline deadline) {
 Task<Result<void>> TreeCache::read_folders() {
   const auto deadline = parts_.clock.now() + kReadTimeout;
   KADENZA_CO_TRY(const auto all, co_await file_lists::listed_folders(parts_.documents, deadline, true));
+  if (all.empty() && !folders_.empty()) {
+    // A node without replicas reads an empty list while it is cut off.
+    const auto proven = co_await file_lists::listed_folders(parts_.documents, deadline, false);
+    if (!proven || !proven->empty()) co_return Result<void>();
+  }
   std::map<std::uint32_t, std::shared_ptr<Folder>> browsable;
   std::multiset<std::string> names;
   for (const auto& listed : all) {
@@ -148,11 +153,17 @@ Task<Result<void>> TreeCache::read_tree(std::shared_ptr<Folder> folder) {
   KADENZA_CO_TRY(const auto totals, co_await parts_.library.totals(deadline));
   if (folder->catalogue_version == totals.version) co_return Result<void>();
   TreeBuilder builder(folder->layout);
+  bool lacks_songs = false;
   for (auto wanted = builder.wanted(); !wanted.empty(); wanted = builder.wanted()) {
     core::LookupRequest request;
     request.songs = std::move(wanted);
-    request.best_effort = true;
-    KADENZA_CO_TRY(const auto found, co_await parts_.library.lookup(std::move(request), deadline));
+    request.best_effort = lacks_songs;
+    auto looked_up = co_await parts_.library.lookup(request, deadline);
+    if (!looked_up && looked_up.error().code == core::Errc::kUnavailable) {  // the catalogue is catching up
+      request.best_effort = lacks_songs = true;
+      looked_up = co_await parts_.library.lookup(request, deadline);
+    }
+    KADENZA_CO_TRY(const auto found, std::move(looked_up));
     auto add = [&] { builder.add(found.songs); };
     co_await core::run_on(parts_.blocking, std::move(add));
   }
@@ -160,9 +171,9 @@ Task<Result<void>> TreeCache::read_tree(std::shared_ptr<Folder> folder) {
   auto tree = co_await core::run_on(parts_.blocking, std::move(finish));
   tree->folder = folder->shown;
   tree->built = parts_.clock.wall_now();
-  tree->partial = !folder->is_complete;
+  tree->partial = !folder->is_complete || lacks_songs;
   folder->tree = std::move(tree);
-  folder->catalogue_version = totals.version;
+  if (!lacks_songs) folder->catalogue_version = totals.version;
   co_return Result<void>();
 }
 
@@ -183,7 +194,11 @@ Task<Result<std::shared_ptr<const core::FolderTree>>> TreeCache::tree(std::uint3
   auto find = [this, number, deadline]() -> Task<Result<std::shared_ptr<const core::FolderTree>>> {
     KADENZA_CO_TRY_VOID(co_await keep_folders_fresh(deadline));
     const auto found = folders_.find(number);
-    if (found == folders_.end()) co_return core::no_such_directory();
+    if (found == folders_.end()) {
+      // Only a complete list proves that the folder is gone.
+      KADENZA_CO_TRY_VOID(co_await file_lists::listed_folders(parts_.documents, deadline, false));
+      co_return core::no_such_directory();
+    }
     const auto folder = found->second;
     Work work = [this, folder] { return read_tree(folder); };
     KADENZA_CO_TRY_VOID(co_await keep_fresh(folder->refresh, std::move(work), deadline));

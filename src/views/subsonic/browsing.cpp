@@ -74,8 +74,7 @@ Outcome get_indexes(Call& call) {
   call.out.set("lastModified", modified);
   if (known >= modified) co_return core::Result<void>();
   if (call.folders.empty()) co_return co_await write_index(call, View::kFolders);
-  write_folder_index(call);
-  co_return core::Result<void>();
+  co_return co_await write_folder_index(call);
 }
 
 Outcome get_artists(Call& call) {
@@ -85,10 +84,7 @@ Outcome get_artists(Call& call) {
 
 Outcome get_music_directory(Call& call) {
   call.out.object("directory");
-  if (call.directory.tree) {
-    write_directory(call);
-    co_return core::Result<void>();
-  }
+  if (call.directory.tree) co_return co_await write_directory(call);
   KADENZA_CO_TRY(const auto item, required_item(call));
   if (item.kind == core::ItemKind::kArtist) {
     const core::ArtistId id{item.id.bytes};

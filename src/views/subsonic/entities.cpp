@@ -21,14 +21,25 @@
 namespace kadenza::views::subsonic {
 namespace {
 
-std::string display_path(const core::Song& song) {
+/// Apps keep a download under this path, so it must be the same in every list and every release.
+std::string display_path(const Call& call, const core::Song& song) {
   const core::Tags& tags = song.tags;
   std::string number = tags.track > 0 ? fmt::format("{:02} ", tags.track) : std::string();
   if (tags.disc > 1) number = fmt::format("{}-{}", tags.disc, number);
-  return fmt::format("{}/{}/{}{}.{}", path_segment(std::string(tags.listed_artist())),
+  // DSub makes its own file name of the track and title, so only a directory tells equal titles apart.
+  const bool needs_directory = !tags.title_qualifier.empty() && call.text("c") == "DSub";
+  const auto directory = needs_directory ? path_segment(tags.title_qualifier) + '/' : std::string();
+  return fmt::format("{}/{}/{}{}{}.{}", path_segment(std::string(tags.listed_artist())),
                      tags.album.empty() ? std::string(kUnknownAlbum) : path_segment(tags.qualified_album()),
-                     number, path_segment(tags.qualified_title()),
+                     directory, number, path_segment(tags.qualified_title()),
                      core::file_extension(song.properties.format));
+}
+
+/// Whether a song has its numbers on the grouped album, rather than those of its file. DSub and Ultrasonic
+/// name a download after the track number, so for them it must not depend on the list.
+bool numbers_by_group(const Call& call, bool in_directory) {
+  if (call.is_grouped() && !in_directory) return true;
+  return call.groups && (call.text("c") == "DSub" || call.text("c") == "Ultrasonic");
 }
 
 void write_marks(Document& out, const core::Annotation& annotation) {
@@ -150,14 +161,15 @@ void write_annotation(Call& call, const core::ItemRef& item) {
   if (annotation.last_played && call.extended) call.out.set("played", *annotation.last_played);
 }
 
-void write_song(Call& call, const core::Song& song, const std::optional<SongPlace>& place) {
+void write_song(Call& call, const core::Song& song, std::string_view directory) {
   Document& out = call.out;
   const core::Tags& tags = song.tags;
   const std::string album_id = to_text(call.shown(album_of(song)));
   const std::string artist_id = to_text(call.shown(song.artist_id()));
-  const auto copies = call.is_grouped() && !place ? call.groups->group_of(core::ItemRef::of(song.id))
-                                                  : std::span<const core::Groups::Member>();
-  out.set("id", song.id.text()).set("parent", place ? place->parent : album_id);
+  const auto copies = numbers_by_group(call, !directory.empty())
+                          ? call.groups->group_of(core::ItemRef::of(song.id))
+                          : std::span<const core::Groups::Member>();
+  out.set("id", song.id.text()).set("parent", directory.empty() ? std::string_view(album_id) : directory);
   out.set("isDir", false).set("title", tags.title);
   out.set("album", tags.album.empty() ? kUnknownAlbum : std::string_view(tags.album))
       .set("artist", tags.artist);
@@ -173,7 +185,7 @@ void write_song(Call& call, const core::Song& song, const std::optional<SongPlac
   if (const core::Encoding* encoding = default_encoding(call, song))
     out.set("transcodedContentType", encoding->content_type).set("transcodedSuffix", encoding->extension);
   out.set("duration", whole_seconds(song.properties.duration)).set("bitRate", kbit_of(song));
-  out.set("path", place ? place->path : display_path(song))
+  out.set("path", display_path(call, song))
       .set("isVideo", false)
       .set("type", "music")
       .set("created", core::date_added(song));

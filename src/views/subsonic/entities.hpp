@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -38,13 +37,9 @@ std::string path_segment(std::string name);
 /// The upper-case first letter without its accents; "#" for digits, signs and scripts without case.
 std::string index_letter(std::string_view name);
 
-/// Where a song is shown in a real directory, instead of under its album.
-struct SongPlace {
-  std::string parent, path;
-};
-
 // These add fields to the object that is open in `call.out`. They need `call.annotations`.
-void write_song(Call& call, const core::Song& song, const std::optional<SongPlace>& place = std::nullopt);
+/// `directory` is the id of the real directory in which the song is shown, instead of under its album.
+void write_song(Call& call, const core::Song& song, std::string_view directory = {});
 void write_album(Call& call, const core::Album& album, View view);
 void write_artist(Call& call, const core::Artist& artist, View view);
 /// With its rating, but without its plays.

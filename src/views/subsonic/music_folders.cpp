@@ -29,7 +29,8 @@ enum class DirectoryUse : std::uint8_t {
   kItem,             ///< the album or artist that it is
   kItemOrFirstSong,  ///< for what is only read
   kCover,
-  kSongs,  ///< its album would have more songs than a disc's directory
+  kPicture,  ///< its artist's, or else its cover
+  kSongs,    ///< its album would have more songs than a disc's directory
 };
 constexpr auto kDirectoryUses = [] {
   using enum DirectoryUse;
@@ -47,7 +48,7 @@ constexpr auto kDirectoryUses = [] {
        {"/rest/getSimilarSongs2", kItemOrFirstSong},
        {"/rest/getAlbumInfo2", kCover},
        {"/rest/getAlbumInfo", kCover},
-       {"/rest/getCoverArt", kCover},
+       {"/rest/getCoverArt", kPicture},
        {"/rest/createShare", kSongs}});
 }();
 
@@ -57,7 +58,8 @@ core::Result<std::vector<core::ItemRef>> items_for(const OpenDirectory& open, Di
   std::vector<core::ItemRef> items;
   if (use == DirectoryUse::kSongs) {
     for (const auto& entry : entries) items.push_back(core::ItemRef::of(entry.song));
-  } else if (use != DirectoryUse::kCover && directory.item) {
+  } else if (directory.item && use != DirectoryUse::kCover &&
+             (use != DirectoryUse::kPicture || directory.item->kind == core::ItemKind::kArtist)) {
     items.push_back(*directory.item);
   } else if (use != DirectoryUse::kItem && !entries.empty()) {
     items.push_back(core::ItemRef::of(directory.cover_song.value_or(entries.front().song)));
@@ -68,16 +70,70 @@ core::Result<std::vector<core::ItemRef>> items_for(const OpenDirectory& open, Di
   return items;
 }
 
-void write_directory_cover(Call& call, const FolderTree::Directory& directory) {
-  if (directory.cover_song)
-    call.out.set("coverArt", cover_art_id(directory.cover_song->text(), directory.cover));
+/// What a listing shows of the album or artist that a directory is.
+struct ItemDetails {
+  std::string artist, artist_id;
+  std::uint16_t year = 0;
+  std::optional<core::Digest> picture = {};
+};
+using DetailsByItem = std::map<core::ItemRef, ItemDetails>;
+
+Outcome load_details(const Call& call, const FolderTree& tree, std::span<const std::uint32_t> directories,
+                     DetailsByItem& details) {
+  while (!directories.empty()) {
+    const auto batch = directories.first(std::min<std::size_t>(directories.size(), core::kPageLimitMax));
+    directories = directories.subspan(batch.size());
+    core::LookupRequest request;
+    request.best_effort = true;
+    for (const auto index : batch) {
+      const auto& item = tree.directories[index].item;
+      if (item && item->kind == core::ItemKind::kAlbum) request.albums.push_back({item->id.bytes});
+      if (item && item->kind == core::ItemKind::kArtist) request.artists.push_back({item->id.bytes});
+    }
+    KADENZA_CO_TRY(const auto found, co_await call.library().lookup(std::move(request), call.deadline()));
+    for (const auto& album : found.albums) {
+      if (album)
+        details[core::ItemRef::of(album->id)] = {album->artist, to_text(call.shown(album->artist_id)),
+                                                 album->year};
+    }
+    for (const auto& artist : found.artists) {
+      if (artist)
+        details[core::ItemRef::of(artist->id)] = {artist->name, to_text(artist->id), 0, artist->picture};
+    }
+  }
+  co_return core::Result<void>();
 }
 
-void write_subdirectory(Call& call, const FolderTree& tree, const FolderTree::Directory& directory) {
+ItemDetails details_of(const FolderTree::Directory& directory, const DetailsByItem& details) {
+  const auto found = directory.item ? details.find(*directory.item) : details.end();
+  return found == details.end() ? ItemDetails() : found->second;
+}
+
+void write_directory_cover(Call& call, const FolderTree::Directory& directory, const ItemDetails& details) {
+  if (details.picture) {
+    call.out.set("coverArt", cover_art_id(details.artist_id, *details.picture));
+  } else if (directory.cover_song) {
+    call.out.set("coverArt", cover_art_id(directory.cover_song->text(), directory.cover));
+  }
+}
+
+/// Ultrasonic caches a cover under this. It starts with the folder's name, since friends have equal paths.
+std::string directory_path(const FolderTree& tree, const FolderTree::Directory& directory) {
+  std::string path;
+  for (const auto* step : tree.path_to(directory))
+    path += (path.empty() ? "" : "/") + path_segment(std::string(tree.name_of(*step)));
+  return path;
+}
+
+/// Without `album`, which DSub would show in place of the names "Disc 1" and "Disc 2".
+void write_subdirectory(Call& call, const FolderTree& tree, const FolderTree::Directory& directory,
+                        const ItemDetails& details) {
   call.out.item().set("id", tree.id_of(directory).text()).set("isDir", true).set("title", directory.name);
   call.out.set("parent", tree.id_of(tree.directories[directory.parent]).text());
-  call.out.set("duration", whole_seconds(directory.duration));
-  write_directory_cover(call, directory);
+  call.out.set("duration", whole_seconds(directory.duration)).set("path", directory_path(tree, directory));
+  call.out.set_if_known("artist", details.artist).set_if_known("artistId", details.artist_id);
+  call.out.set_if_known("year", details.year);
+  write_directory_cover(call, directory, details);
   if (directory.item) write_annotation(call, *directory.item);
   if (directory.item && directory.item->kind == core::ItemKind::kAlbum)
     call.out.set("albumId", to_text(*directory.item));
@@ -92,15 +148,10 @@ void stream_entries(Call& call, std::vector<OpenDirectory> directories) {
     const auto rest = open.tree->own_entries(*open.directory).subspan(done);
     const auto page = rest.first(std::min<std::size_t>(rest.size(), kListSizeMax));
     KADENZA_CO_TRY(const auto songs, co_await songs_of(call.environment, page, call.deadline()));
-    // It starts with the folder's name, since apps store downloads under it and friends have equal paths.
-    std::string path;
-    for (const auto* step : open.tree->path_to(*open.directory))
-      path += path_segment(std::string(open.tree->name_of(*step))) + '/';
+    const auto parent = open.tree->id_of(*open.directory).text();
     for (const auto& found : songs) {
       call.out.item();
-      write_song(call, found.second,
-                 SongPlace{open.tree->id_of(*open.directory).text(),
-                           path + path_segment(entry_file_name(found.first, found.second))});
+      write_song(call, found.second, parent);
       call.out.end();
     }
     done = page.size() < rest.size() ? done + page.size() : 0;
@@ -154,20 +205,25 @@ core::Task<std::vector<core::BrowsableFolder>> music_folders(Call& call, core::D
   co_return folders;
 }
 
-void write_folder_index(Call& call) {
+Outcome write_folder_index(Call& call) {
   std::map<std::string, std::vector<OpenDirectory>> by_letter;
   std::vector<OpenDirectory> roots;
+  DetailsByItem details;
   for (const auto& tree : call.folders) {
     roots.push_back({tree, &tree->root()});
+    // Tempus, Ultrasonic and Feishin read only the index. DSub shows `child` too.
+    if (tree->root().own_end > 0 && call.text("c") != "DSub") by_letter["#"].push_back(top_songs(tree));
+    KADENZA_CO_TRY_VOID(co_await load_details(call, *tree, tree->root().children, details));
     for (const auto child : tree->root().children)
       by_letter[index_letter(tree->directories[child].name)].push_back({tree, &tree->directories[child]});
   }
+  call.out.set_if_known("partial", std::ranges::any_of(call.folders, &FolderTree::partial));
   call.out.list("index");
   for (const auto& [letter, group] : by_letter) {
     call.out.item().set("name", letter).list("artist");
     for (const auto& [tree, directory] : group) {
       call.out.item().set("id", tree->id_of(*directory).text()).set("name", directory->name);
-      write_directory_cover(call, *directory);
+      write_directory_cover(call, *directory, details_of(*directory, details));
       if (directory->item) write_star(call, *directory->item);
       call.out.end();
     }
@@ -175,17 +231,25 @@ void write_folder_index(Call& call) {
   }
   call.out.end().list("child");
   stream_entries(call, std::move(roots));
+  co_return core::Result<void>();
 }
 
-void write_directory(Call& call) {
+Outcome write_directory(Call& call) {
   const FolderTree& tree = *call.directory.tree;
   const auto& directory = *call.directory.directory;
+  // DSub deletes the downloads of what a listing omits. After an error it keeps its cached listing.
+  if (tree.partial && call.text("c") == "DSub") co_return incomplete_tree();
+  DetailsByItem details;
+  KADENZA_CO_TRY_VOID(co_await load_details(call, tree, directory.children, details));
+  call.out.set_if_known("partial", tree.partial);
   call.out.set("id", tree.id_of(directory).text()).set("name", tree.name_of(directory));
   if (!tree.is_root(directory)) call.out.set("parent", tree.id_of(tree.directories[directory.parent]).text());
   if (directory.item) write_annotation(call, *directory.item);
   call.out.list("child");
-  for (const auto child : directory.children) write_subdirectory(call, tree, tree.directories[child]);
+  for (const auto child : directory.children)
+    write_subdirectory(call, tree, tree.directories[child], details_of(tree.directories[child], details));
   stream_entries(call, {call.directory});
+  co_return core::Result<void>();
 }
 
 std::string entry_file_name(const FolderTree::Entry& entry, const core::Song& song) {

@@ -21,9 +21,10 @@ Outcome resolve_folders(Call& call, const Endpoint& endpoint);
 /// The whole library first. An app must not wait long for these at its login, so errors leave folders out.
 core::Task<std::vector<core::BrowsableFolder>> music_folders(Call& call, core::Deadline deadline);
 /// The top directories and songs of `call.folders`, into the open `indexes`.
-void write_folder_index(Call& call);
-/// `call.directory` and its children, into the open `directory`.
-void write_directory(Call& call);
+Outcome write_folder_index(Call& call);
+/// `call.directory` and its children, into the open `directory`. kUnavailable if children may be missing and
+/// the app would delete their downloads.
+Outcome write_directory(Call& call);
 /// The name of the entry's file with the extension of what is served, or one made up for a track of an image.
 std::string entry_file_name(const core::FolderTree::Entry& entry, const core::Song& song);
 

@@ -72,7 +72,7 @@ async function startProxy(nodes: KadenzaNode[]): Promise<{ url: string; log: () 
 }
 
 test('a standalone node keeps what an app did across a crash', async () => {
-  const node = await KadenzaNode.start();
+  const node = await KadenzaNode.start({ args: ['--standalone'] });
   onTestFinished(() => node.destroy());
   const password = await prepare(node);
   const app = connect((await startProxy([node])).url, password, true);

@@ -194,8 +194,7 @@ core::Result<std::shared_ptr<const core::Groups>> Catalogue::groups() const {
   });
 }
 
-core::Result<core::AlbumDetail> Catalogue::grouped_album(core::AlbumId id,
-                                                         const IsOffline& is_offline) const {
+core::Result<core::AlbumDetail> Catalogue::grouped_album(core::AlbumId id) const {
   KADENZA_TRY(auto detail, album(id));
   return database_.read([&](Connection& connection) -> core::Result<core::AlbumDetail> {
     KADENZA_TRY(auto versions, versions_of(connection, detail.album.id));
@@ -208,14 +207,10 @@ core::Result<core::AlbumDetail> Catalogue::grouped_album(core::AlbumId id,
     if (versions.empty()) detail.versions.push_back(version_with(detail.album, detail.songs));
     if (albums.empty()) return std::move(detail);
     KADENZA_TRY(detail.album, grouped(connection, detail.album));
-    const auto is_available = [&](const core::Song* song) {
-      return !song->missing && (!song->source || !is_offline || !is_offline(*song->source) ||
-                                find_integer(connection, "SELECT 1 FROM records WHERE id = ?1", song->id));
-    };
     detail.songs.clear();
     for (const AlbumGroup& group : group_albums(albums)) {
       for (const auto& track : group.tracks) {
-        const auto available = std::ranges::find_if(track.copies, is_available);
+        const auto available = std::ranges::find(track.copies, false, &core::Song::missing);
         core::Song& song =
             detail.songs.emplace_back(available != track.copies.end() ? **available : *track.copies.front());
         for (const core::Song* copy : track.copies) add_missing_parts(song, *copy);

@@ -144,6 +144,25 @@ TEST_F(Trees, KnowWhichDirectoryIsAnAlbumOrAnArtist) {
   EXPECT_EQ(named(tree, "Ben").cover_song, std::nullopt);
 }
 
+TEST_F(Trees, TellByNameWhetherAWrapperIsTheAlbumOrTheArtist) {
+  struct Case {
+    std::string path, album;
+    std::size_t artist_levels;
+  };
+  for (const Case& one : {Case{"Ana/Debut/FLAC", "Debut", 1}, Case{"Ana/2001/[MP3 320]", "Debut", 1},
+                          Case{"Ana/2001/CD1", "Debut", 1}, Case{"Ana - Debut/Ana - Debut", "Debut", 0},
+                          Case{"Ana/Ana/FLAC", "Ana", 1}, Case{"Ana/Ana", "Ana", 1},
+                          Case{"Ana/FLAC", "Debut", 1}, Case{"Ана/FLAC/Debut", "Debut", 2}}) {
+    file(one.path + "/1.mp3", {song("1", one.album)});
+    const auto tree = build();
+    for (std::size_t level = 1; level < tree.directories.size(); ++level) {
+      EXPECT_EQ(tree.directories[level].item.value_or(core::ItemRef()).kind,
+                level <= one.artist_levels ? core::ItemKind::kArtist : core::ItemKind::kAlbum)
+          << one.path << ' ' << level;
+    }
+  }
+}
+
 TEST_F(Trees, TakeTenThousandEntriesInOneDirectory) {
   Names sorted;
   for (int i = 0; i < 10'000; ++i) {
