@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""The nginx and Caddy examples of docs/guides/https.md, as commands."""
+"""The nginx and Caddy examples of the manual, as commands."""
 import re
 import subprocess
 
 from kadenza import REPOSITORY
 
-MANUAL = (REPOSITORY / "docs/guides/https.md").read_text()
+MANUAL = "".join((REPOSITORY / "docs" / page).read_text() for page in ("guides/https.md", "reference/hosting.md"))
 EXAMPLES = re.findall(r"```(caddy|nginx)\n(.*?)```", MANUAL, re.DOTALL)
 TEMPORARY = "".join(f"{name}_temp_path {name};" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
 

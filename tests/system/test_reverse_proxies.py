@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""The nginx and Caddy examples of docs/guides/https.md, in front of a real node."""
+"""The nginx and Caddy examples of the manual, in front of a real node."""
 import contextlib
 import re
 import subprocess

@@ -62,6 +62,7 @@ class UploadRun {
       : batch_(batch),
         progress_(progress),
         retry_(batch, progress),
+        throttle_(batch, progress, executor),
         pending_(std::move(pending)),
         used_(batch.sidecars.size()),
         groups_(group_by_folder(batch.files, batch.sidecars)),
@@ -358,7 +359,7 @@ class UploadRun {
       progress_.skipped(file.stamp.size);
       co_return;
     }
-    FileSender sender(batch_, progress_, retry_);
+    FileSender sender(batch_, progress_, retry_, throttle_);
     std::optional<core::Error> refusal;
     std::vector<core::SongId> stored;
     rules::ingest::KnownFile known{.stamp = file.stamp, .songs = {}, .duration = songs.front().duration};
@@ -422,6 +423,7 @@ class UploadRun {
   const UploadBatch& batch_;
   Progress& progress_;
   UploadRetry retry_;
+  UploadThrottle throttle_;
   std::vector<bool> pending_, used_;  ///< by file; by sidecar
   const std::vector<FolderGroup> groups_;
   std::optional<UploadCache> cache_;

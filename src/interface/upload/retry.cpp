@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/upload/retry.hpp"
 
+#include <algorithm>
 #include <chrono>
+#include <string>
 #include <utility>
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "core/await_tuple.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/upload_options.hpp"
 
@@ -17,6 +20,17 @@ namespace {
 /// Long enough for a node's restart, a dropped link, or other uploads that take all slots.
 constexpr std::chrono::minutes kUploadRetryPeriod{5};
 constexpr std::chrono::seconds kUploadRetryDelay{1};
+/// A proxy that fails sooner has not waited for anything.
+constexpr std::chrono::milliseconds kProxyTimeoutMin{900};
+
+std::unexpected<core::Error> over_time_limit(core::Duration elapsed) {
+  return core::fail(core::Errc::kTooLarge,
+                    core::message("proxy_time_limit",
+                                  "The reverse proxy ends a request after about {} s, and this file alone "
+                                  "takes longer. Raise its limit (Traefik: readTimeout; nginx: "
+                                  "proxy_read_timeout), or give the node's own address with --server.",
+                                  std::chrono::round<std::chrono::seconds>(elapsed).count()));
+}
 
 bool is_transient(core::Errc code) {
   return code == core::Errc::kUnavailable || code == core::Errc::kDeadlineExceeded ||
@@ -74,6 +88,53 @@ void UploadRetry::reload_tokens() {
     book.set_token(i, std::move(*token));
     ++token_version_;
   }
+}
+
+UploadThrottle::UploadThrottle(const UploadBatch& batch, Progress& progress,
+                               const boost::asio::any_io_executor& executor)
+    : batch_(batch),
+      progress_(progress),
+      limit_(batch.options.jobs),
+      freed_(executor, boost::asio::steady_timer::time_point::max()) {}
+
+UploadThrottle::Answer UploadThrottle::send(const std::function<Answer()>& attempt,
+                                            Progress::Clock::time_point& began) {
+  for (bool failed_alone = false;;) {
+    while (active_ >= limit_) co_await freed_.async_wait(core::kAwaitTuple);
+    const std::size_t limit = limit_, ended_before = started_++ - active_++;
+    began = Progress::Clock::now();
+    auto answer = co_await attempt();
+    const core::Duration elapsed = Progress::Clock::now() - began;
+    const std::size_t at_once = std::min(limit, started_ - ended_before);
+    bool timed_out = false;
+    if (!answer) timed_out = co_await is_timeout(answer.error(), elapsed);
+    --active_;
+    freed_.cancel();
+    if (!timed_out) co_return answer;
+
+    // A single failure may have been a quick restart of the node. A limit strikes after the same time again.
+    const auto previous = std::exchange(last_timeout_, elapsed);
+    const bool recurs = previous && std::chrono::abs(*previous - elapsed) < elapsed / 5;
+    if (at_once > 1) {
+      lower_limit(at_once / 2, elapsed);
+    } else if (recurs || std::exchange(failed_alone, true)) {
+      co_return over_time_limit(elapsed);
+    }
+  }
+}
+
+core::Task<bool> UploadThrottle::is_timeout(const core::Error& error, core::Duration elapsed) {
+  if (elapsed < kProxyTimeoutMin || !middleware::may_be_proxy_timeout(error)) co_return false;
+  std::string target = "/readyz";
+  const auto ready = co_await batch_.client.fetch(std::move(target));
+  co_return ready.has_value();
+}
+
+void UploadThrottle::lower_limit(std::size_t limit, core::Duration elapsed) {
+  if (limit >= limit_) return;
+  limit_ = limit;
+  progress_.say(trf("The reverse proxy ended an upload after {} s. Trying again with {} at a time.",
+                    std::chrono::round<std::chrono::seconds>(elapsed).count(), limit));
 }
 
 }  // namespace kadenza::interface

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <optional>
 #include <type_traits>
+
+#include <boost/asio/steady_timer.hpp>
 
 #include "interface/progress.hpp"
 #include "interface/upload/batch.hpp"
@@ -43,6 +47,31 @@ class UploadRetry {
   std::optional<Progress::Clock::time_point> served_;  ///< when a node last answered, or retries began
   bool waiting_ = false;
   unsigned token_version_ = 0;
+};
+
+/// Limits how many songs of a batch are sent at once. They share the link, so each may take longer than a
+/// reverse proxy allows for a request. Each time that happens, the limit is halved for the rest of the batch.
+/// The batch and the progress display must outlive it. One thread.
+class UploadThrottle {
+ public:
+  using Answer = core::Task<core::Result<middleware::UploadAnswer>>;
+
+  UploadThrottle(const UploadBatch& batch, Progress& progress, const boost::asio::any_io_executor& executor);
+
+  /// Repeats `attempt` while the proxy times it out. kTooLarge if it does so with nothing else being sent;
+  /// other errors are those of `attempt`, which sets `began` whenever it starts to send. Both must outlive
+  /// the call.
+  Answer send(const std::function<Answer()>& attempt, Progress::Clock::time_point& began);
+
+ private:
+  core::Task<bool> is_timeout(const core::Error& error, core::Duration elapsed);
+  void lower_limit(std::size_t limit, core::Duration elapsed);
+
+  const UploadBatch& batch_;
+  Progress& progress_;
+  std::size_t limit_, active_ = 0, started_ = 0;
+  std::optional<core::Duration> last_timeout_;
+  boost::asio::steady_timer freed_;  ///< never expires; cancelled when an attempt ends
 };
 
 }  // namespace kadenza::interface

@@ -24,7 +24,10 @@ core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const Planne
                                                                     std::string identity, bool always_send) {
   if (song.error) co_return std::unexpected(*song.error);
   if (!body_) {
-    auto moved = [this](std::int64_t bytes) { progress_.moved(bytes); };
+    auto moved = [this](std::int64_t bytes) {
+      if (bytes <= 0) began_ = Progress::Clock::now();
+      progress_.moved(bytes);
+    };
     KADENZA_CO_TRY(body_, middleware::FileBody::open(song.file->path, moved));
   }
   const auto open_picture = [&](const UploadFile* picture) -> std::unique_ptr<middleware::FileBody> {
@@ -49,7 +52,10 @@ core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const Planne
                                           .artist_picture = artist_picture.get(),
                                           .identity = std::move(identity),
                                           .always_send = always_send};
-  const auto attempt = [&] { return song.cut ? send_track(details) : batch_.client.upload(*body_, details); };
+  const std::function<UploadThrottle::Answer()> request = [&] {
+    return song.cut ? send_track(details) : batch_.client.upload(*body_, details);
+  };
+  const auto attempt = [&] { return throttle_.send(request, began_); };
   KADENZA_CO_TRY(auto answer, co_await retry_.run(attempt));
   sent_ = sent_ || answer.sent;
   answer.guessed = answer.guessed || song.guessed;

@@ -14,8 +14,8 @@ namespace kadenza::interface {
 /// thread.
 class FileSender {
  public:
-  FileSender(const UploadBatch& batch, Progress& progress, UploadRetry& retry)
-      : batch_(batch), progress_(progress), retry_(retry) {}
+  FileSender(const UploadBatch& batch, Progress& progress, UploadRetry& retry, UploadThrottle& throttle)
+      : batch_(batch), progress_(progress), retry_(retry), throttle_(throttle) {}
 
   /// `identity` and `always_send` are as in middleware::UploadDetails.
   core::Task<core::Result<middleware::UploadAnswer>> send(const PlannedUpload& song, std::string identity,
@@ -30,6 +30,8 @@ class FileSender {
   const UploadBatch& batch_;
   Progress& progress_;
   UploadRetry& retry_;
+  UploadThrottle& throttle_;
+  Progress::Clock::time_point began_;  ///< when the body was last rewound for a request
   std::unique_ptr<middleware::FileBody> body_;
   std::string image_;
   bool sent_ = false;

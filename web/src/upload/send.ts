@@ -64,7 +64,9 @@ export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress
       const answer = request.response as T | Problem | null;
       const replicated = request.getResponseHeader('Kadenza-Replicated') !== 'false';
       if (!replicated) replication.report(false);
-      if (request.status === 200 || request.status === 201) resolve({ ...answer, replicated } as T);
+      // Caddy ends a body that takes too long with an empty 200.
+      if (request.status === 200 && !answer) reject(new Refused({}, 408));
+      else if (request.status === 200 || request.status === 201) resolve({ ...answer, replicated } as T);
       else reject(new Refused((answer as Problem | null) ?? {}, request.status));
     };
     request.onerror = () => {
@@ -80,5 +82,5 @@ export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress
 
 /** The node cannot take it at this moment; another, or the same later, may. Pure. */
 export function worthRetry(error: unknown): boolean {
-  return error instanceof ApiError && (error.unreachable || [408, 429, 502, 503, 504].includes(error.status));
+  return error instanceof ApiError && (error.unreachable || [408, 429, 499, 502, 503, 504, 524].includes(error.status));
 }

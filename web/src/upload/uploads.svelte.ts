@@ -16,10 +16,10 @@ import { playlistsAmong, syncPlaylists } from './playlists';
 import { Refused, send, sentBefore, worthRetry, type Sent } from './send';
 import { rememberSource, saveSources } from './sources';
 import { Speed } from './speed';
+import { attempts, ProxyLimit, Uplink } from './uplink';
 import { Upload, type Batch, type Outcome } from './upload.svelte';
 
 const atOnce = 3;
-const attempts = 4;
 const pauseMs = 800;
 
 const pause = (attempt: number) => new Promise((done) => setTimeout(done, pauseMs * (attempt + 1)));
@@ -40,6 +40,7 @@ class Uploads {
   bytesPerSecond = $state(0);
   #speed = new Speed();
   #images = new Images();
+  #uplink = new Uplink();
   #waiting: Batch[] = [];
   #playlists: Located[] = [];
   #working = false;
@@ -120,6 +121,7 @@ class Uploads {
   async #work(): Promise<void> {
     if (this.#working) return;
     this.#working = true;
+    this.#uplink = new Uplink();
     for (let batch = this.#waiting.shift(); batch; batch = this.#waiting.shift()) {
       if (batch.uploads.some((one) => !one.over && !one.planned)) await this.#plan(batch);
       await Promise.all(Array.from({ length: atOnce }, () => this.#sendFrom(batch)));
@@ -225,18 +227,17 @@ class Uploads {
     } else {
       const { status, detail } = error as ApiError;
       upload.why = status === 415 || status === 422 ? t(status === 415 ? 'upload.bad_format' : 'upload.damaged', { detail }) : errorText(error);
-      upload.outcome = worthRetry(error) ? 'failed' : 'refused';
+      upload.outcome = worthRetry(error) || error instanceof ProxyLimit ? 'failed' : 'refused';
     }
   }
 
-  /** To the best node; to the next when it cannot, and after a pause to the first again. */
-  async #sendSomewhere(upload: Upload): Promise<Sent> {
+  #sendSomewhere(upload: Upload): Promise<Sent> {
     const { file, planned, controller: { signal } } = upload;
-    for (let attempt = 0; ; attempt += 1) {
-      const nodes = await middleware.nodes();
-      const node = nodes[attempt % nodes.length];
+    const hasExpired = (error: unknown) => !!planned!.cut && error instanceof ApiError && error.status === 404;
+    const sendTo = async (node: string, report: (bytes: number) => void) => {
       let shown = 0;
       const onprogress = (bytes: number) => {
+        report(bytes);
         this.bytesPerSecond = this.#speed.add(Math.max(0, bytes - shown), performance.now());
         shown = bytes;
         upload.sent = (bytes * upload.size) / file.size;
@@ -248,13 +249,12 @@ class Uploads {
         upload.sent = upload.size;
         return await send(node, sidecars, query, signal, () => {});
       } catch (error) {
-        const expired = planned!.cut && error instanceof ApiError && error.status === 404;
-        if (expired) this.#images.release(file);
-        if (signal.aborted || !(expired || worthRetry(error)) || attempt + 1 >= attempts) throw error;
+        if (hasExpired(error)) this.#images.release(file);
         upload.sent = 0;
-        await pause(attempt);
+        throw error;
       }
-    }
+    };
+    return this.#uplink.send({ size: file.size, signal, nodes: () => middleware.nodes(), send: sendTo, canRetry: hasExpired, pause });
   }
 }
 
