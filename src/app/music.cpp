@@ -34,6 +34,7 @@
 #include "distributed/song_holders.hpp"
 #include "distributed/streaming/song_cache.hpp"
 #include "distributed/uplink_command.hpp"
+#include "services/blobs/store_state.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/scrub/local_scrub.hpp"
 #include "services/library/song_store.hpp"
@@ -128,6 +129,10 @@ Result<void> Music::Parts::open() {
     });
   };
   auto can_read_audio = [this] { return core::is_readable(options.local.songs().disk().state); };
+  auto attic_bytes = [this] {
+    const auto store = options.local.blob_store().open_state();
+    return store ? (*store)->attic().bytes() : 0;
+  };
   add_drain_commands(options.cluster.control(),
                      {.member = *member,
                       .clock = clock,
@@ -135,7 +140,8 @@ Result<void> Music::Parts::open() {
                       .others_can_invite = std::move(others_can_invite),
                       .can_read_audio = std::move(can_read_audio),
                       .superseded = [this] { return options.local.songs().superseded(); },
-                      .check_health = [this] { return health->check(); }});
+                      .check_health = [this] { return health->check(); },
+                      .attic_bytes = std::move(attic_bytes)});
   add_seed_commands(options.cluster.control(),
                     {*member, options.local.songs(), options.local.rows(), clock, options.blocking});
   add_uplink_command(options.cluster.control(), {member->holder().uplink(), options.data, clock,

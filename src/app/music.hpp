@@ -66,8 +66,8 @@ class Music {
     boost::asio::any_io_executor blocking;
     const core::Clock* clock = nullptr;
     std::function<void()> on_drained;  ///< all that this node held is kept by others: it may end
-    std::function<bool(std::uint64_t)> is_deferred;         ///< as in SongRepair::Options
-    std::function<std::vector<std::string>()> own_folders;  ///< likewise
+    std::function<bool(std::uint64_t, const std::string&)> is_deferred;  ///< as in SongRepair::Options
+    std::function<std::vector<std::string>()> own_folders;               ///< likewise
   };
 
   /// Adds its methods to the cluster's, which must not serve yet. Blocking.

@@ -36,6 +36,8 @@
 #include "core/shell_word.hpp"
 #include "core/spawn.hpp"
 #include "core/system_timers.hpp"
+#include "distributed/attic/changed_documents.hpp"
+#include "distributed/attic/cluster_journals.hpp"
 #include "distributed/control/account_commands.hpp"
 #include "distributed/documents/copies.hpp"
 #include "distributed/member_upkeep.hpp"
@@ -44,6 +46,7 @@
 #include "interface/i18n.hpp"
 #include "interface/stopped_node.hpp"
 #include "middleware/token_store.hpp"
+#include "operations/attic/attic_commands.hpp"
 #include "operations/doctor/doctor.hpp"
 #include "operations/domain/domain.hpp"
 #include "operations/folders/library_folders.hpp"
@@ -64,6 +67,7 @@
 #include "services/folders/restore/restore_state.hpp"
 #include "services/formats/song_limits.hpp"
 #include "services/library/analyser.hpp"
+#include "services/library/holds/ownership.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/scrub/local_scrub.hpp"
 #include "services/listeners/eraser.hpp"
@@ -182,6 +186,7 @@ struct Node::Parts {
   Result<void> check_writable();
   void start_eraser();
   void open_personal_data();
+  void open_attic(const interface::ServeOptions& options);
   Result<void> open_folders(const interface::ServeOptions& options);
   Result<void> open_https(const interface::ServeOptions& options);
   Result<void> start_control(const interface::ServeOptions& options);
@@ -232,6 +237,9 @@ struct Node::Parts {
   std::unique_ptr<distributed::notices::Exchange> notices;  ///< none: --standalone
   std::unique_ptr<operations::Scrobbling> scrobbling;
   std::unique_ptr<distributed::OtherNodes> other_nodes;  ///< none: --standalone
+  const asio::any_io_executor folder_strand = asio::make_strand(io);
+  std::unique_ptr<services::attic::Keeper> attic;          ///< none: --standalone
+  std::unique_ptr<distributed::ClusterJournals> journals;  ///< likewise
   std::unique_ptr<operations::LibraryFolders> folders;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
   std::atomic<bool> has_transcoder = false;  ///< the folders start before it
@@ -287,6 +295,12 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
     return cluster->document().view()->require_level(core::kHolds);
   };
   library_options.are_folders_held = [this] { return folders_held.load(); };
+  if (options.network) {
+    library_options.purge = [this](std::string folder, std::vector<core::Digest> files) {
+      return services::folders::purge_files(personal_data->store(), clock, std::move(folder),
+                                            std::move(files));
+    };
+  }
   KADENZA_TRY(library, services::library::LocalLibrary::open(std::move(library_options)));
 
   if (options.network) {
@@ -386,9 +400,11 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
       *cluster, music->network(), accounts(), options, io.get_executor(), blocking.get_executor(), clock});
   start_eraser();
   open_personal_data();
+  open_attic(options);
   KADENZA_TRY_VOID(cluster->start());
   music->start();
   wait_for(await_documents());
+  attic->start();
   return {};
 }
 
@@ -452,6 +468,23 @@ void Node::Parts::open_personal_data() {
                                  cluster->handlers());
 }
 
+void Node::Parts::open_attic(const interface::ServeOptions& options) {
+  const auto backs_up = [this, stores = network->self().capacity_class !=
+                                        0](const services::file_lists::ListedFolder& folder) {
+    const auto self = cluster->document().self();
+    return stores && services::library::responsible_member(
+                         folder.node_id, folder.node, self,
+                         distributed::member_names(*cluster->document().view())) != self;
+  };
+  attic = std::make_unique<services::attic::Keeper>(services::attic::Parts{
+      library->blob_store(), library->rows(), personal_data->store(),
+      std::bind_front(distributed::read_changed_document, std::ref(music->member()), std::cref(clock)),
+      backs_up, options.attic_days, clock, timers, folder_strand, blocking.get_executor()});
+  journals = std::make_unique<distributed::ClusterJournals>(distributed::ClusterJournals::Parts{
+      *attic, cluster->document(), cluster->peers(), std::bind_front(&Cluster::find_contact, cluster.get())});
+  journals->serve(cluster->handlers());
+}
+
 Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
   core::MusicLibrary& everything = music ? music->library() : *library;
   const auto first_admin = [this] {
@@ -476,7 +509,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
       .accounts = accounts(),
       .clock = clock,
       .timers = timers,
-      .strand = asio::make_strand(io),
+      .strand = folder_strand,
       .blocking = blocking.get_executor(),
       .disk = folder_readers.get_executor(),
       .directory = options.data / "folders",
@@ -492,6 +525,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
   }
   context.check_writable = [this] { return check_writable(); };
   context.deferred_files = deferred_files;
+  context.journals = journals.get();
   context.notifies = !options.notify.empty();
   if (cluster) context.self = cluster->document().self();
   if (cluster) context.members = [this] { return distributed::member_names(*cluster->document().view()); };
@@ -506,6 +540,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
     if (has_transcoder) transcoder->evict(row.audio);
   };
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
+  if (attic) operations::add_attic_commands(control, *attic, service->context());
   const operations::BackupMonitor::Options monitoring{music ? &music->uplink() : nullptr, other_nodes.get(),
                                                       options.check_every};
   folders = std::make_unique<operations::LibraryFolders>(std::move(service), monitoring,
@@ -757,6 +792,8 @@ void Node::stop() {
   if (parts.scrobbling) parts.wait_for(parts.scrobbling->stop());
   if (parts.cluster_domain) parts.wait_for(parts.cluster_domain->stop());
   if (parts.folders) parts.wait_for(parts.folders->stop());
+  if (parts.journals) parts.wait_for(parts.journals->stop());
+  if (parts.attic) parts.wait_for(parts.attic->stop());
   if (parts.erasing) parts.wait_for(parts.erasing->stop());
   if (parts.health) parts.wait_for(parts.health->stop());
   if (parts.music) parts.wait_for(parts.music->stop());

@@ -51,7 +51,8 @@ enum class PlantedBug : std::uint8_t {
   // Holds and expiry, which the retention model checks on real nodes
   kChangeTakenForRetag,  ///< an overwritten recording is released without proof
   kSuccessorUnverified,  ///< an overwritten file expires although no later version is backed up
-  kSharedHoldReleased    ///< a hold is released although another path needs it
+  kSharedHoldReleased,   ///< a hold is released although another path needs it
+  kNoExpiryGuard         ///< whatever is in the trash may expire, which the attic must outlast
 };
 
 #ifdef KADENZA_PLANTED_BUGS

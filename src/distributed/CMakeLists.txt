@@ -1,4 +1,5 @@
 add_subdirectory(analysis)
+add_subdirectory(attic)
 add_subdirectory(catalogue)
 add_subdirectory(catch_up)
 add_subdirectory(cluster)

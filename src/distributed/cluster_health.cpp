@@ -14,6 +14,7 @@
 #include "core/blocking.hpp"
 #include "core/disk_id.hpp"
 #include "core/features.hpp"
+#include "distributed/peers/reach.hpp"
 #include "distributed/repair/lanes.hpp"
 
 namespace kadenza::distributed {
@@ -96,11 +97,8 @@ core::Task<ClusterHealth::NodeInventory> ClusterHealth::list_member(const cluste
   if (member.id == parts_.document.self()) co_return co_await services::library::own_inventory(parts_.songs);
   NodeInventory unlisted;
   const core::Deadline deadline = parts_.clock.now() + kOnlineTimeout;
-  const auto contact = co_await parts_.find_contact(member.id, deadline);
+  const auto contact = co_await peers::reach(parts_.peers, parts_.find_contact, member.id, deadline);
   if (!contact) co_return unlisted;
-  v1::DescribeRequest ping;
-  const auto online = co_await peers::call(parts_.peers, *contact, std::move(ping), deadline);
-  if (!online) co_return unlisted;
   auto listed = co_await fetch_inventory(*contact);
   if (listed) co_return std::move(*listed);
   // The release that added the method is the first to support this level.

@@ -394,10 +394,7 @@ Task<Result<std::shared_ptr<const core::Groups>>> DistributedLibrary::groups(cor
 }
 
 Task<Result<core::AlbumDetail>> DistributedLibrary::grouped_album(core::AlbumId id, core::Deadline deadline) {
-  const std::function read = [&] {
-    return local_.available_album(id, std::bind_front(&replication::Replicator::is_offline, replicator_),
-                                  deadline);
-  };
+  const std::function read = [&] { return local_.grouped_album(id, deadline); };
   KADENZA_CO_TRY(auto album, co_await when_caught_up(catch_up_, deadline, read));
   for (auto& song : album.songs) {
     if (song.source) co_await prefer_available(local_, *replicator_, song, deadline);

@@ -84,13 +84,14 @@ Result<core::Departure> departure_of(const Member& member) {
   return *departure;
 }
 
-json::value in_json(const core::Departure& departure) {
+json::value in_json(const DrainParts& parts, const core::Departure& departure) {
   return {{"songs", departure.songs},
           {"bytes", departure.bytes},
           {"safe_songs", departure.safe_songs},
           {"safe_bytes", departure.safe_bytes},
           {"homeless_songs", departure.homeless_songs},
           {"documents_left", departure.documents_left},
+          {"attic_bytes", parts.attic_bytes()},
           {"done", departure.done}};
 }
 
@@ -101,7 +102,7 @@ Task<Result<json::value>> drain(const DrainParts& parts) {
     parts.member.leave();
   }
   KADENZA_CO_TRY(const auto departure, departure_of(parts.member));
-  co_return in_json(departure);
+  co_return in_json(parts, departure);
 }
 
 Task<Result<json::value>> progress(const DrainParts& parts) {
@@ -112,23 +113,23 @@ Task<Result<json::value>> progress(const DrainParts& parts) {
     co_await parts.timers.sleep_until(parts.clock.now() + kLook);
     KADENZA_CO_TRY(now, departure_of(parts.member));
   }
-  co_return in_json(now);
+  co_return in_json(parts, now);
 }
 
-Result<json::value> cancel(Member& member) {
+Result<json::value> cancel(const DrainParts& parts) {
+  Member& member = parts.member;
   const auto departure = member.repair_state().departure;
   if (!departure)
     return core::fail(Errc::kConflict, core::message("node_not_draining", "this node is not being drained"));
   member.stay();
-  return in_json(*departure);
+  return in_json(parts, *departure);
 }
 
 }  // namespace
 
 void add_drain_commands(control::ControlServer& control, DrainParts parts) {
-  control.add("drain.cancel", [&member = parts.member](json::object) -> Task<Result<json::value>> {
-    co_return cancel(member);
-  });
+  control.add("drain.cancel",
+              [parts](json::object) -> Task<Result<json::value>> { co_return cancel(parts); });
   control.add("drain", [parts](json::object) { return drain(parts); });
   control.add("drain.progress", [parts = std::move(parts)](json::object) { return progress(parts); });
 }

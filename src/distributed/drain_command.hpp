@@ -21,6 +21,7 @@ struct DrainParts {
   std::function<bool()> can_read_audio;
   std::function<core::Task<core::Result<std::uint64_t>>()> superseded;  ///< as in SongStore
   std::function<core::Task<core::Result<core::LibraryHealth>>()> check_health;
+  std::function<std::uint64_t()> attic_bytes;
 };
 
 /// The control socket's requests `drain`, `drain.progress` and `drain.cancel`

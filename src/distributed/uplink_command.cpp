@@ -5,6 +5,7 @@
 #include <fstream>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -16,7 +17,9 @@
 #include "core/json_getters.hpp"
 #include "core/json_input.hpp"
 #include "core/log.hpp"
+#include "core/message_json.hpp"
 #include "core/replace_file.hpp"
+#include "core/time_zone.hpp"
 #include "distributed/transfer/uplink_json.hpp"
 
 namespace kadenza::distributed {
@@ -31,6 +34,7 @@ class UplinkControl {
   explicit UplinkControl(UplinkParts parts) : parts_(std::move(parts)) {}
 
   void load() {
+    if (zone_warning_) core::log::warn("{}", *zone_warning_);
     std::error_code error;
     if (!std::filesystem::exists(file_, error)) return;
     std::string text(kUplinkFileBytesMax, '\0');
@@ -56,6 +60,8 @@ class UplinkControl {
       answer["paused_since"] = transfer::local_time_text(*state.policy.paused_since);
     answer["current_rate"] = transfer::rate_json(state.is_stopped() ? transfer::Rate(0) : state.rate);
     answer["local_time"] = transfer::local_time_text(parts_.clock.wall_now());
+    if (zone_warning_)
+      answer["warnings"].emplace_array().emplace_back(core::with_message({}, *zone_warning_));
     co_return answer;
   }
 
@@ -76,6 +82,7 @@ class UplinkControl {
 
   const UplinkParts parts_;
   const std::filesystem::path file_ = parts_.data / "uplink.json";
+  const std::optional<core::Message> zone_warning_ = core::time_zone_warning();
   std::mutex changing_;
 };
 

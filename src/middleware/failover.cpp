@@ -23,6 +23,8 @@ namespace {
 namespace http = boost::beast::http;
 namespace json = boost::json;
 
+constexpr core::MessageId kStatusUnexpected{"http_status_unexpected"}, kGatewayFailed{"gateway_failed"};
+constexpr core::MessageId kNoJson{"json_response_invalid"};
 constexpr std::size_t kProblemBytesMax = 64u << 10;
 /// Longer than a node takes to store a file, besides copying it to others.
 constexpr std::chrono::seconds kStoreTimeout{150};
@@ -66,9 +68,11 @@ core::Errc code_of_status(unsigned status) {
       return core::Errc::kTooManyRequests;
     case 507:
       return core::Errc::kNoSpace;
+    case 499:  // Traefik, when the request's body took too long
     case 502:
     case 503:
     case 504:
+    case 524:  // Cloudflare, when the response did
       return core::Errc::kUnavailable;
     default:
       return status < 500 ? core::Errc::kInvalidArgument : core::Errc::kInternal;
@@ -99,6 +103,13 @@ core::Task<core::Result<core::Error>> read_problem(Response& response) {
                                    "change, check whether it took effect before you repeat it.",
                                    response.endpoint().url(), response.status());
   }
+  if (response.status() == 413) {
+    problem.detail = core::message("proxy_size_limit",
+                                   "The reverse proxy at {} refused the request as too large. Raise its "
+                                   "limit (nginx: client_max_body_size; Cloudflare's free plan allows 100 "
+                                   "MB), or give the node's own address with --server.",
+                                   response.endpoint().url());
+  }
   KADENZA_CO_TRY(const std::string body, co_await response.read_all(kProblemBytesMax));
   boost::system::error_code malformed;
   const json::value value = json::parse(body, malformed);
@@ -113,6 +124,16 @@ core::Task<core::Result<core::Error>> read_problem(Response& response) {
     problem.detail = core::message_in(value);
   }
   co_return problem;
+}
+
+bool may_be_proxy_timeout(const core::Error& error) {
+  // A node's own response replaces these messages.
+  const core::Message& detail = error.detail;
+  if (detail.is(kNoJson)) return true;  // Caddy's is an empty 200
+  if (!detail.is(kStatusUnexpected) && !detail.is(kGatewayFailed)) return false;
+  if (detail.arguments().empty()) return false;
+  const auto status = core::parse_integer<unsigned>(detail.arguments().back()).value_or(0);
+  return status == 408 || status == 499 || status == 502 || status == 504 || status == 524;
 }
 
 /// What came of asking the nodes once.

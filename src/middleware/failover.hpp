@@ -70,6 +70,9 @@ class Failover {
 
 /// The error that an answer of 400 or more stands for (RFC 9457), reading its body.
 core::Task<core::Result<core::Error>> read_problem(Response& response);
+/// Whether the error stands for a response with which reverse proxies end a slow request. They give
+/// 502 and 504 for a node that is down, too.
+bool may_be_proxy_timeout(const core::Error& error);
 /// For an answer that no node gives.
 core::Error no_node_at(const Endpoint& endpoint);
 

@@ -28,6 +28,7 @@ core::Duration Backoff::pause(unsigned failures, core::Random& random) const {
 
 bool is_upload(http::verb method, std::string_view target) {
   const std::string_view path = target.substr(0, target.find('?'));
+  if (method == http::verb::put) return path == "/api/v1/uploads/songs";  // with an artist's picture
   return method == http::verb::post && (path == "/api/v1/songs" || path.starts_with("/api/v1/uploads/"));
 }
 

@@ -4,6 +4,7 @@ find_package(fmt REQUIRED)
 # What a node does for its operator. It uses real sockets, files and processes, so the simulator does not link it.
 kadenza_library(kadenza_operations COLD
   SOURCES
+    attic/attic_commands.cpp attic/stored_songs.cpp
     child_process.cpp container.cpp
     doctor/checks.cpp doctor/doctor.cpp
     domain/certifier.cpp domain/code_relay.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp
@@ -23,6 +24,6 @@ kadenza_library(kadenza_operations COLD
     kadenza_distributed kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_connectivity
     kadenza_distributed_control kadenza_distributed_domain kadenza_distributed_enrolment
     kadenza_services_accounts kadenza_services_folder_trees kadenza_services_folders kadenza_services_library kadenza_services_listeners kadenza_services_scrobbling
-    kadenza_services_radio
+    kadenza_distributed_attic kadenza_services_radio
     kadenza_interface kadenza_views kadenza_net Boost::json fmt::fmt)
 target_compile_definitions(kadenza_operations PRIVATE KADENZA_VERSION="${PROJECT_VERSION}")

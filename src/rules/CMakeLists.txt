@@ -1,4 +1,5 @@
 add_subdirectory(importing)
 add_subdirectory(ingest)
+add_subdirectory(journal)
 add_subdirectory(scanning)
 add_subdirectory(smart)

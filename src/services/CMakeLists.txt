@@ -1,4 +1,5 @@
 add_subdirectory(accounts)
+add_subdirectory(attic)
 add_subdirectory(blobs)
 add_subdirectory(catalogue)
 add_subdirectory(crdt)

@@ -12,6 +12,7 @@
 #include "distributed/cluster/operators.hpp"
 #include "distributed/connectivity/successor_search.hpp"
 #include "distributed/peers/node_methods.hpp"
+#include "distributed/peers/reach.hpp"
 #include "services/accounts/names.hpp"
 
 namespace kadenza::distributed::enrolment {
@@ -91,11 +92,8 @@ core::Task<core::Result<void>> Admission::check_replaceable(core::NodeId old, st
     co_return core::Result<void>();
   }
   const core::Deadline deadline = parts_.clock.now() + kOldNodeTimeout;
-  const auto contact = co_await parts_.find_contact(old, deadline);
-  if (!contact) co_return core::Result<void>();
-  v1::DescribeRequest request;
-  const auto reply = co_await peers::call(parts_.peers, *contact, std::move(request), deadline);
-  if (reply) co_return in_use;
+  const auto online = co_await peers::reach(parts_.peers, parts_.find_contact, old, deadline);
+  if (online) co_return in_use;
   co_return core::Result<void>();
 }
 

@@ -22,7 +22,7 @@ constexpr std::size_t kVicinityNodes = 2 * kademlia::kLookupNodesMax;
 constexpr int kVicinityBitsMax = 24;
 constexpr std::size_t kExpiredMax = 1024;
 /// What background lookups may send while nothing changes, in bytes per second.
-constexpr std::size_t kLookupBudget = 250;
+constexpr std::size_t kLookupBudget = 160;
 
 /// Requests and replies of a lookup that finds so many nodes, with their IP and UDP headers.
 std::size_t lookup_bytes(std::size_t nodes) {

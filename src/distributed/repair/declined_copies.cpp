@@ -52,14 +52,40 @@ void DeclinedCopies::forget(const core::Song& row) {
   for (auto& [node, copies] : by_node_) copies.erase(held_song(row).version);
 }
 
+core::Task<std::map<core::SongId, std::string>> DeclinedCopies::deferred_among(
+    std::span<const HeldCopy> copies) {
+  std::map<core::SongId, std::string> deferred;
+  while (parts_.rows != nullptr && !copies.empty()) {
+    std::vector<core::SongId> ids;
+    for (; !copies.empty() && ids.size() < kDeclinedRowsPerRead; copies = copies.subspan(1)) {
+      const RowVersion& theirs = copies.front().version;
+      if (!parts_.is_deferred(theirs.version, {})) continue;
+      if (const auto ours = parts_.held.find(theirs.id); ours && ours->version == theirs) continue;
+      deferred.try_emplace(theirs.id);
+      ids.push_back(theirs.id);
+    }
+    if (ids.empty()) break;
+    const auto rows = co_await parts_.rows->rows(std::move(ids));
+    if (!rows) continue;
+    for (const core::Song& row : *rows) {
+      const auto hold = core::Hold::of(row);
+      if (!hold || !core::is_active_hold(row)) continue;
+      deferred[row.id] = hold->folder;
+      if (!parts_.is_deferred(held_song(row).version.version, hold->folder)) deferred.erase(row.id);
+    }
+  }
+  co_return deferred;
+}
+
 core::Task<DeclinedCopies::Reasons> DeclinedCopies::among(std::vector<HeldCopy> copies) {
   Reasons reasons;
+  const auto deferred = co_await deferred_among(copies);
   while (parts_.rows != nullptr && !copies.empty()) {
     std::vector<core::SongId> ids;
     for (; !copies.empty() && ids.size() < kDeclinedRowsPerRead; copies.pop_back()) {
       const RowVersion& theirs = copies.back().version;
       const auto ours = parts_.held.find(theirs.id);
-      if ((!ours || ours->version != theirs) && parts_.is_deferred(theirs.version)) {
+      if (deferred.contains(theirs.id)) {
         reasons[theirs.id] = Reason::kDeferred;
         continue;
       }
@@ -84,6 +110,7 @@ core::Task<DeclinedCopies::Reasons> DeclinedCopies::among(std::vector<HeldCopy> 
 
 core::Task<void> DeclinedCopies::filter(core::NodeId other, Differences& found) {
   const auto reasons = co_await among(found.missing);
+  const auto deferred = co_await deferred_among(found.missing);
   const std::lock_guard lock(mutex_);
   if (const auto known = by_node_.find(other); known != by_node_.end()) {
     std::erase_if(found.lacking, [&copies = known->second](const core::SongId& id) {
@@ -97,8 +124,9 @@ core::Task<void> DeclinedCopies::filter(core::NodeId other, Differences& found) 
     if (reason == reasons.end()) return false;
     found.bytes -= std::min(found.bytes, copy.bytes);
     if (parts_.held.find(copy.version.id)) return true;
-    if (reason->second == Reason::kDeferred) deferred_.push_back(copy.version);
-    if (reason->second == Reason::kOldTags || reason->second == Reason::kDeferred)
+    const auto folder = deferred.find(copy.version.id);
+    if (folder != deferred.end()) deferred_[folder->second].push_back(copy.version);
+    if (reason->second == Reason::kOldTags || folder != deferred.end())
       by_node_.try_emplace(other, parts_.partition_bits).first->second.put(copy);
     return true;
   });
@@ -111,12 +139,14 @@ core::Task<bool> DeclinedCopies::refresh() {
     const auto now = parts_.clock.now();
     std::erase_if(undecided_until_, [now](const auto& entry) { return entry.second <= now; });
     undecided = !undecided_until_.empty();
-    std::erase_if(deferred_, [this](const RowVersion& copy) {
-      if (parts_.is_deferred(copy.version)) return false;
-      for (auto& entry : by_node_) entry.second.erase(copy);
-      return true;
-    });
-    deferred_.shrink_to_fit();
+    for (auto& of_folder : deferred_) {
+      std::erase_if(of_folder.second, [&](const RowVersion& copy) {
+        if (parts_.is_deferred(copy.version, of_folder.first)) return false;
+        for (auto& entry : by_node_) entry.second.erase(copy);
+        return true;
+      });
+      of_folder.second.shrink_to_fit();
+    }
     if (by_node_.empty()) last_change_.reset();
   }
   if (parts_.rows == nullptr) co_return undecided;

@@ -6,6 +6,8 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -28,8 +30,9 @@ namespace kadenza::distributed::repair {
 /// Thread-safe, but refresh() and filter() are called by one coroutine.
 class DeclinedCopies {
  public:
-  /// Whether the file of this RowVersion::version is not wanted for now. Called on any thread.
-  using IsDeferred = std::function<bool(std::uint64_t)>;
+  /// Whether the file of this RowVersion::version is not wanted for now. `folder` is that of an active hold,
+  /// and empty for any other record. Called on any thread.
+  using IsDeferred = std::function<bool(std::uint64_t file, const std::string& folder)>;
 
   /// All of it outlives the object. Without `rows`, nothing is declined.
   struct Parts {
@@ -60,6 +63,8 @@ class DeclinedCopies {
 
   /// Those of `copies` that this node declines. None if it cannot read its catalogue.
   core::Task<Reasons> among(std::vector<HeldCopy> copies);
+  /// Those of `copies` that are deferred, each with its `folder` as in IsDeferred.
+  core::Task<std::map<core::SongId, std::string>> deferred_among(std::span<const HeldCopy> copies);
   /// Takes the declined copies out of a comparison's result.
   core::Task<void> filter(core::NodeId other, Differences& found);
   /// Forgets the copies whose rows have changed. True if some file is still undecided.
@@ -79,7 +84,7 @@ class DeclinedCopies {
   mutable std::mutex mutex_;  // guards all below
   std::map<core::NodeId, HeldCopies> by_node_;
   std::map<core::SongId, core::Instant> undecided_until_;
-  std::vector<RowVersion> deferred_;  ///< among `by_node_`
+  std::map<std::string, std::vector<RowVersion>> deferred_;  ///< among `by_node_`, by folder
 };
 
 }  // namespace kadenza::distributed::repair

@@ -20,6 +20,7 @@ constexpr unsigned kRoundsPerTurn = 3;
 }  // namespace
 
 std::vector<kademlia::Contact> Occasions::begin() {
+  hurries_ = false;
   const std::uint64_t writes = writes_;
   const bool written = std::exchange(writes_seen_, writes) != writes;
   auto now = members();
@@ -74,10 +75,11 @@ core::Task<void> Occasions::wait(bool more) {
   const auto spread = static_cast<std::uint64_t>(pause_.count()) / 2 + 1;
   auto until = parts_.clock.now() + pause_ - pause_ / 4 +
                core::Duration(static_cast<std::int64_t>(parts_.random.below(spread)));
-  const auto after_writes = parts_.clock.now() + schedule.after_writes;
+  const auto began = parts_.clock.now();
   while (parts_.clock.now() < until) {
     if (requested_ != request_seen_ || members() != members_seen_) co_return;
-    if (writes_ != writes_seen_) until = std::min(until, after_writes);
+    if (writes_ != writes_seen_) until = std::min(until, began + schedule.after_writes);
+    if (hurries_) until = std::min(until, began + kOccasionsLook);
     co_await parts_.timers.sleep_until(std::min(until, parts_.clock.now() + kOccasionsLook));
   }
 }

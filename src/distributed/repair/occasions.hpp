@@ -41,6 +41,8 @@ class Occasions {
   explicit Occasions(Parts parts) : parts_(parts), pause_(parts_.schedule.soon) {}
 
   void note_write() noexcept { ++writes_; }
+  /// For a write that no other node gets before the next round.
+  void hurry() noexcept { hurries_ = true; }
 
   /// Starts rounds with all nearby members. is_complete() of the result becomes true after one in which all
   /// of them answered and nothing was left to do.
@@ -78,6 +80,7 @@ class Occasions {
 
   const Parts parts_;
   std::atomic<std::uint64_t> writes_{0};
+  std::atomic<bool> hurries_{false};
   std::uint64_t writes_seen_ = 0;
   core::Duration pause_;
   bool members_changed_ = false;

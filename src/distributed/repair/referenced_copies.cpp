@@ -160,7 +160,10 @@ ReferencedCopies::Kind ReferencedCopies::kind_now(Entry& entry, bool available, 
   const auto now = parts_.clock.now();
   if (available) entry.unavailable_since.reset();
   if (!available && !entry.unavailable_since) entry.unavailable_since = now;
-  if (entry.stored) return Kind::kStored;
+  // A folder's file may also be stored here, as lyrics or a cover. That must not pass for its only backup.
+  const bool needs_backup = available && entry.of_folder && entry.source == parts_.directory.self().id &&
+                            parts_.settings.replicas() == 1;
+  if (entry.stored && !needs_backup) return Kind::kStored;
   const bool is_source = !entry.source || entry.source == parts_.directory.self().id;
   if (!is_source && !counts_all) return Kind::kUncounted;
   if (available) return Kind::kCounted;

@@ -11,6 +11,7 @@
 #include "core/clock.hpp"
 #include "core/ids.hpp"
 #include "core/task.hpp"
+#include "distributed/cluster/settings.hpp"
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/held_copies.hpp"
 #include "distributed/repair/promises.hpp"
@@ -43,6 +44,7 @@ class ReferencedCopies {
     Promises& promises;
     const core::Clock& clock;
     core::Duration grace;
+    cluster::LiveSettings settings;
   };
   explicit ReferencedCopies(Parts parts) : parts_(parts), started_(parts_.clock.now()) {}
 

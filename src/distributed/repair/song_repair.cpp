@@ -28,6 +28,8 @@ constexpr std::size_t kSongsPerPage = 1000;
 constexpr std::size_t kSongsPerRound = 500;
 /// The time of a smaller file goes into round trips and fsyncs. Sixteen are copied at once and share those.
 constexpr std::uint64_t kBatchedBytesMax = 32 << 10;
+/// A new file of this size in a library folder is worth a round of its own.
+constexpr std::uint64_t kHurriedBytesMin = 1 << 20;
 constexpr auto kOrderTime = std::chrono::seconds(5);
 /// Until a song that could not be copied is tried again.
 constexpr auto kPostponed = std::chrono::seconds(30);
@@ -65,12 +67,14 @@ SongRepair::SongRepair(Parts parts)
       mender_(fetcher_, book_, parts_.clock, parts_.timers),
       promises_(parts_.clock, parts_.options.schedule.promise),
       referenced_({parts_.songs.references(), parts_.rows, parts_.directory, held_, promises_, parts_.clock,
-                   parts_.grace}),
+                   parts_.grace, parts_.settings}),
       deleted_({parts_.rows, parts_.songs, held_, referenced_, promises_, parts_.clock,
                 parts_.options.own_folders}),
       declined_({parts_.rows, parts_.directory, held_, referenced_, parts_.clock,
                  parts_.settings.partition_bits, parts_.grace,
-                 [this](std::uint64_t file) { return is_deferred(file); }}),
+                 [this](std::uint64_t file, const std::string& folder) {
+                   return parts_.options.is_deferred(file, folder) || deleted_.declines(file);
+                 }}),
       custody_(
           {parts_.directory, held_, referenced_, promises_, parts_.songs, reading_, parts_.clock,
            parts_.timers, parts_.settings,
@@ -108,6 +112,8 @@ void SongRepair::start() {
                             referenced_.note(song);
                             held_.put(song);
                             declined_.forget(song);
+                            if (song.size >= kHurriedBytesMin && referenced_.is_reference(song.id))
+                              occasions_.hurry();
                             if (const auto hold = core::Hold::of(song)) {
                               promises_.stored_hold(held_song(song).version, hold->song);
                             } else {
@@ -338,7 +344,9 @@ core::Task<void> SongRepair::fetch_all(kademlia::Contact source, Wanted& wanted,
 }
 
 core::Task<void> SongRepair::fetch_one(kademlia::Contact source, HeldCopy wanted, Round& round) {
-  if (is_deferred(wanted.version.version)) co_return;  // since the comparison
+  const std::span<const HeldCopy> only(&wanted, 1);
+  const auto deferred = co_await declined_.deferred_among(only);
+  if (!deferred.empty()) co_return;  // since the comparison
   const auto copied = co_await copy(source, wanted);
   if (copied == 0) co_return;
   round.more = true;

@@ -59,7 +59,7 @@ class SongRepair {
     std::uint64_t scrubbed_per_second = 4'000'000;  ///< 0: the store has a scrub of its own
     core::Duration scrub_every = std::chrono::hours(24 * 7);
     Retention::Options retention = {};
-    DeclinedCopies::IsDeferred is_deferred = [](std::uint64_t) { return false; };
+    DeclinedCopies::IsDeferred is_deferred = [](std::uint64_t, const std::string&) { return false; };
     DeletedCopies::OwnFolders own_folders = [] { return std::vector<std::string>(); };
   };
   struct Parts {
@@ -117,9 +117,6 @@ class SongRepair {
   core::Task<std::uint64_t> copy(kademlia::Contact source, HeldCopy wanted);
   core::Task<bool> hand_over(const Round& round);
   core::Task<bool> make_room(const Round& round);
-  bool is_deferred(std::uint64_t file) const {
-    return parts_.options.is_deferred(file) || deleted_.declines(file);
-  }
   std::vector<Offer> surplus() const;
   /// Takes the files in library folders out of `surplus` and `lacking`; returns those to offer now.
   core::Task<std::vector<Offer>> take_referenced(std::vector<Offer>& surplus, std::vector<Offer>& lacking);

@@ -90,8 +90,6 @@ class Replicator final : public services::library::Replication,
   bool is_admin(const std::string& owner) const override { return parts_.is_admin && parts_.is_admin(owner); }
 
   core::NodeId self() const override { return parts_.directory.self().id; }
-  /// Also true for a node that stores no replicas, of which the directory knows nothing.
-  bool is_offline(const core::NodeId& id) const { return id != self() && !parts_.directory.is_online(id); }
   std::uint32_t replicas() const override { return parts_.settings.replicas(); }
   core::Task<core::Result<services::library::HeldSong>> store_here(
       std::shared_ptr<services::library::IncomingSong> bytes, services::library::ExaminedSong song,

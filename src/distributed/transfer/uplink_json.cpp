@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/json_input.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::distributed::transfer {
 namespace {
@@ -22,7 +23,8 @@ std::string time_of_day_text(std::chrono::seconds time) {
 }
 
 /// "7:00" or "07:00"; "24:00" is midnight.
-std::optional<std::chrono::seconds> parse_time_of_day(std::string text) {
+std::optional<std::chrono::seconds> parse_time_of_day(const std::string& given) {
+  std::string text(core::trimmed(given));
   if (text.size() == 4) text.insert(text.begin(), '0');
   if (text.size() != 5) return std::nullopt;
   const std::chrono::seconds time = std::chrono::hours((text[0] - '0') * 10 + text[1] - '0') +
@@ -32,7 +34,9 @@ std::optional<std::chrono::seconds> parse_time_of_day(std::string text) {
   return time % std::chrono::hours(24);
 }
 
-Result<UplinkPolicy::Hours> parse_uplink_hours(const std::string& text, Rate rate) {
+Result<UplinkPolicy::Hours> parse_uplink_hours(std::string text, Rate rate) {
+  const std::string en_dash = "–";
+  if (const auto at = text.find(en_dash); at != std::string::npos) text.replace(at, en_dash.size(), "-");
   const auto dash = text.find('-');
   const auto from = parse_time_of_day(text.substr(0, dash)), until = parse_time_of_day(text.substr(dash + 1));
   if (from && until && from != until) return UplinkPolicy::Hours{*from, *until, rate};

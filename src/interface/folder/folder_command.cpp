@@ -19,6 +19,7 @@
 
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
+#include "core/time_zone.hpp"
 #include "interface/command_line.hpp"
 #include "interface/folder/folder_options.hpp"
 #include "interface/folder/folder_restore.hpp"
@@ -263,8 +264,33 @@ ExitCode run_restore_with(const CommandLine& line, const FolderOptions& options,
     const auto at = parse_restore_date(*options.at);
     if (!at) return misused(console, at.error(), line.client.json);
     restore.at = *at;
+    if (const auto warning = core::time_zone_warning()) console.err << translated(*warning) << '\n';
   }
   return run_folder_restore(restore, console);
+}
+
+void add_folder_examples(CLI::App& folder) {
+  folder.get_subcommand("add")->footer(
+      tr("The node reads the folder in place, never writes to it, and backs it up to the other nodes.\n"
+         "Run this on the node's host, as the user that runs the node. Run it again to change the options.\n"
+         "Examples:\n"
+         "  kadenza folder add ~/Music\n"
+         "  kadenza folder add ~/Music --browsable --exclude Podcasts"));
+  folder.get_subcommand("restore")->footer(
+      tr("Name the path that the files had. Run this on the node's host, as the user that runs the node.\n"
+         "Examples:\n"
+         "  kadenza folder restore ~/Music/Artist/Album                 one deleted album\n"
+         "  kadenza folder restore ~/Music --dry-run                    what would come back\n"
+         "  kadenza folder restore ~/Music --to /mnt/new/Music          everything, onto a new disk\n"
+         "  kadenza folder restore ~/Music --at 2026-03-14 --to ~/Old   an earlier state"));
+  folder.get_subcommand("prune")->footer(tr(
+      "A deleted file stays in the backup, and its song still plays. Without --all, this removes only the\n"
+      "songs of which no node has a copy, and frees no space. With --all, the backups of deleted files go\n"
+      "to the trash, even if they are the last copies.\n"
+      "Examples:\n"
+      "  kadenza folder prune                              remove songs that cannot be played\n"
+      "  kadenza folder prune --all --dry-run              list the deleted albums\n"
+      "  kadenza folder prune ~/Music/Artist/Album --all   give up one deleted album"));
 }
 
 }  // namespace
@@ -331,7 +357,9 @@ void add_folder_command(CommandLine& line) {
       ->excludes("--guess");
   add->add_option("--encoding", options->encoding, tr("Encoding of legacy tags (default: detect)"))
       ->type_name(tr("NAME"));
-  add->add_option("--id", options->id, tr("Continue this folder, which was restored or moved to PATH"))
+  add->add_option("--id", options->id,
+                  tr("Continue this folder, which was restored or moved to PATH. Its previous node stops "
+                     "reading it and backing it up"))
       ->type_name("ID");
   scan_flags(add);
 
@@ -360,11 +388,15 @@ void add_folder_command(CommandLine& line) {
   selector(remove)->required();
   remove->add_flag("--forget", options->forget,
                    tr("Also delete its file list and move its backup to the trash"));
-  remove->add_flag("--songs", options->songs, tr("Also move the songs that no other folder has to the trash"))
+  remove
+      ->add_flag("--songs", options->songs,
+                 tr("Also move the songs that no other folder has to the trash. If its node has left, delete "
+                    "its past versions here"))
       ->needs("--forget");
 
   dry_run(remove)->needs("--forget");
-  auto* restore = command("restore", tr("Write a folder's files back; overwrites nothing"), run_restore_with);
+  auto* restore = command("restore", tr("Get deleted or lost files back from the backup; overwrites nothing"),
+                          run_restore_with);
   restore->add_option("FOLDER", options->folder, tr("The folder's path or id, or a file or directory in it"));
   restore->add_option("PATH", options->restore.within, tr("Only this file or directory, relative to FOLDER"));
   restore->add_option("--to", options->restore.to, tr("Where to write (default: the original path)"))
@@ -372,7 +404,8 @@ void add_folder_command(CommandLine& line) {
   restore
       ->add_option_function<std::string>(
           "--at", [options](const std::string& date) { options->at = date; },
-          tr("Write the folder as it was then, within the last 30 days"))
+          tr("Write the folder as it was then, like 2026-03-14 or “2026-03-14 18:30”, in this machine's time "
+             "zone (TZ) unless it has an offset, as in 2026-03-14T18:30:00+01:00"))
       ->type_name(tr("DATE"));
   restore->add_flag("--skip-deleted", options->restore.skip_deleted,
                     tr("Leave out files that were deleted from the folder"));
@@ -391,7 +424,8 @@ void add_folder_command(CommandLine& line) {
   restore->add_flag("--cancel", options->restore.cancel, tr("Give up an unfinished restore"))
       ->excludes("--dry-run");
 
-  auto* prune = command("prune", tr("Remove the songs of deleted files that have no copy"), run_folder_prune);
+  auto* prune = command("prune", tr("Remove missing songs; with --all, also give up deleted files' backups"),
+                        run_folder_prune);
   prune->add_option("FOLDER", options->folder, tr("The folder's path or id, or a file or directory in it"));
   prune->add_flag("--all", options->all,
                   tr("Also move the backups of deleted files to the trash, with their songs"));
@@ -424,6 +458,7 @@ void add_folder_command(CommandLine& line) {
   for (CLI::App* asking : {add, accept, prune, drop, erase, restore, remove})
     asking->add_flag("--yes", options->confirmed, tr("Do not ask"));
   for (CLI::App* added : commands) line.add_node_options(*added);
+  add_folder_examples(*folder);
 }
 
 }  // namespace kadenza::interface

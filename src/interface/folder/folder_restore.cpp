@@ -14,6 +14,7 @@
 #include <utility>
 
 #include <boost/json/serialize.hpp>
+#include <fmt/chrono.h>
 #include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -55,6 +56,11 @@ void print_omissions(const boost::json::value& report, Console& console) {
   if (const auto count = core::json_number(report, "replaced"); count > 0)
     console.out << trf("Deleted files that were left out, because another encoding has replaced them: {}. To "
                        "write them too, add --replaced.",
+                       count)
+                << '\n';
+  if (const auto count = core::json_number(report, "other_rips_left"); count > 0)
+    console.out << trf("Songs that the backup has only with other tags or as another rip: {}. To write "
+                       "those, run this again with --other-rips.",
                        count)
                 << '\n';
   if (const auto count = core::json_number(report, "newer"); count > 0)
@@ -169,6 +175,12 @@ class FolderRestore {
                            "backup. To get an album back, restore its directory.")
                      << '\n';
     }
+    if (backup.restorable_since_ms != 0)
+      console_.err
+          << trf("Warning: the backup is complete only since {}, so files of that date may be missing.",
+                 fmt::format("{:%F}",
+                             fmt::localtime(static_cast<std::time_t>(backup.restorable_since_ms / 1000))))
+          << '\n';
     KADENZA_TRY_VOID(check_not_empty(backup));
     const auto absent = absent_of(backup);
     if (absent.files == 0) KADENZA_TRY_VOID(check_namesakes());
@@ -483,6 +495,10 @@ class FolderRestore {
         std::min(absent.bytes, absent.bytes - spare + RestoreReporter::batch_bytes(absent.bytes));
     const auto needed = reads_it_ ? in_place : absent.bytes;
     if (needed <= space.available) return {};
+    if (share_a_disk(place, options_.data / "blobs") && !options_.at) {  // --at may need the attic's files
+      const auto freed = ask_node(options_.data, "attic.make_room", {{"bytes", needed}});
+      if (freed && core::json_flag(*freed, "fits")) return {};
+    }
     auto text = trf(
         "Nothing was restored: the files need {}, and {} are free in {}. Mount the music disk, free some "
         "space, or choose another disk with --to. If this node stores copies of them, name one directory at "
@@ -545,7 +561,9 @@ ExitCode cancel_folder_restore(const RestoreOptions& options, const boost::json:
 
 ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::value& restorable,
                             bool is_named, Console& console) {
-  const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
+  boost::json::object wanted{{"folder", options.folder}};
+  if (options.at) wanted["at"] = options.at->time_since_epoch().count();
+  const auto folder = ask_node(options.data, "folder.find", wanted);
   if (!folder && folder.error().code == core::Errc::kNotFound &&
       !restore_in(restorable, options.folder).is_null()) {
     const core::Error forgotten{
@@ -555,7 +573,19 @@ ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::va
             options.folder, options.folder)};
     return failed(console, forgotten, options.json);
   }
-  if (!folder) return failed(console, folder.error(), options.json);
+  if (!folder) {
+    const auto code = failed(console, folder.error(), options.json);
+    if (folder.error().code == core::Errc::kNotFound && !options.at && !options.json)
+      console.err << tr("If the folder was forgotten, add --at with a date on which it had its files.")
+                  << '\n';
+    for (const auto& other : list_of(restorable, "others")) {
+      if (core::json_flag(other, "forgotten") && !options.json)
+        console.err << trf("Forgotten, but restorable by date: {} ({})", text_of(other, "path"),
+                           text_of(other, "id"))
+                    << '\n';
+    }
+    return code;
+  }
   FolderRestore restore(options, *folder, restorable, console);
   const auto report = restore.run(is_named);
   if (!report) return failed(console, report.error(), options.json);

@@ -69,13 +69,36 @@ NodeAnswer confirm_and_prune(const CommandLine& line, const FolderOptions& optio
   return ask_node(line.data_folder(), "folder.prune", std::move(params));
 }
 
+/// Says what the attic has of a folder whose node has left, and asks at a terminal. Returns its `files` and
+/// `bytes`.
+NodeAnswer confirm_purge(const CommandLine& line, const FolderOptions& options, const std::string& id,
+                         Console& console) {
+  const auto attic =
+      ask_node(line.data_folder(), "attic.purge", {{"folder", id}, {"if_node_left", true}, {"dry_run", true}})
+          .value_or(nullptr);
+  if (core::json_number(attic, "files") == 0) return attic;
+  console.err << trf("Deleted files and earlier versions that this node still keeps for that folder: {} "
+                     "({}). They may be last copies, and --songs deletes them at once.",
+                     core::json_number(attic, "files"),
+                     format_bytes(static_cast<double>(core::json_number(attic, "bytes"))))
+              << '\n';
+  if (asks_first(line, options) && !confirms(console, tr("Delete them for good? [y/N] ")))
+    return not_confirmed();
+  return attic;
+}
+
 /// The songs go first: once the folder is forgotten, `folder list` no longer shows the id for a retry.
 NodeAnswer forget_with_songs(const CommandLine& line, const FolderOptions& options, Console& console) {
   const auto id = folder_selector(options.folder);
+  KADENZA_TRY(const auto attic, confirm_purge(line, options, id, console));
   KADENZA_TRY(auto pruned, confirm_and_prune(line, options, {{"folder", id}, {"songs", true}}, console));
+  if (core::json_number(attic, "files") > 0) pruned.as_object()["attic"] = attic;
   if (options.restore.dry_run) return pruned;
   auto forgotten = ask_node(line.data_folder(), "folder.remove", {{"folder", id}, {"forget", true}});
   if (!forgotten && forgotten.error().code != core::Errc::kNotFound) return forgotten;
+  auto purged = ask_node(line.data_folder(), "attic.purge", {{"folder", id}, {"if_node_left", true}});
+  // A standalone or older node does not know the method.
+  if (!purged && purged.error().code != core::Errc::kNotFound) return purged;
   return pruned;
 }
 
@@ -136,7 +159,7 @@ ExitCode show_dry_run(const CommandLine& line, Console& console, const NodeAnswe
 void print_erased(const boost::json::value& answer, std::ostream& out) {
   const auto count = core::json_number(answer, "erased");
   const auto size = format_bytes(static_cast<double>(core::json_number(answer, "bytes")));
-  out << (core::json_flag(answer, "dry_run")
+  out << (core::json_flag(answer, "dry_run") || !core::json_flag(answer, "complete")
               ? trf("Files and versions to erase from the backup: {} ({}).", count, size)
               : trf("Files and versions erased from the backup: {} ({}). The path is now excluded; nothing "
                     "in the folder was changed.",

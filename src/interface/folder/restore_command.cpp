@@ -89,6 +89,7 @@ class FileRestore {
     summary["newer"] = newer_.load();
     summary["unlisted"] = unlisted_.load();
     summary["conflicts"] = conflicts_.load();
+    summary["other_rips_left"] = other_rips_left_.load();
     summary["complete"] = backup.complete;
     summary["retry"] = may_pass_ || !backup.complete || (!problems_.empty() && !backup.all_online);
     return summary;
@@ -214,6 +215,7 @@ class FileRestore {
         renamed_rips_.emplace_back(item, std::move(substitute));
         return;
       }
+      ++other_rips_left_;
       done = core::fail(core::Errc::kNotFound, tr("Only another rip of this song is stored, or this file "
                                                   "with other tags. --other-rips writes that one."));
     }
@@ -326,7 +328,7 @@ class FileRestore {
   const RestoreTarget& target_;
   Console& console_;
   std::atomic<bool> stopped_ = false;
-  std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0, conflicts_ = 0, newer_ = 0;
+  std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0, conflicts_ = 0, newer_ = 0, other_rips_left_ = 0;
   std::mutex mutex_;  // guards all below
   std::optional<Progress> progress_;
   std::optional<core::Error> fatal_;
@@ -420,6 +422,7 @@ core::Result<BackupEntries> list_backup(const RestoreOptions& options, bool susp
                         tr("The running node is too old for this. Restart it with this version."));
     backup.complete = backup.complete && core::json_flag(page, "complete", true);
     backup.all_online = core::json_flag(page, "all_online");
+    backup.restorable_since_ms = core::json_number(page, "restorable_since_ms");
     backup.left_out = core::json_number(page, "left_out");
     backup.originals = core::json_number(page, "originals");
     for (const auto& entry : list_of(page, "files")) {

@@ -59,6 +59,7 @@ struct BackupEntries {
   boost::json::array
       replaced;  ///< deleted files, needed only if their successors among those cannot be restored
   std::uint64_t bytes = 0, skipped = 0, left_out = 0, originals = 0;
+  std::uint64_t restorable_since_ms = 0;  ///< if that is after the date of `--at`
   bool complete = true, all_online = true;
 };
 /// `suspect`: the files for a repair.

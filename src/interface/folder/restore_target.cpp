@@ -16,6 +16,8 @@
 #include <unistd.h>
 
 #include "core/container.hpp"
+#include "core/file_hash.hpp"
+#include "core/relative_path.hpp"
 #include "core/sha256.hpp"
 #include "core/text.hpp"
 #include "interface/i18n.hpp"
@@ -25,26 +27,6 @@ namespace kadenza::interface {
 namespace {
 
 constexpr int kRestoreDirectoryFlags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
-
-bool stays_inside(std::string_view path) {
-  if (path.find('\0') != std::string_view::npos) return false;
-  for (;;) {
-    const auto name = path.substr(0, path.find('/'));
-    if (name.empty() || name == "." || name == "..") return false;
-    if (name.size() == path.size()) return true;
-    path.remove_prefix(name.size() + 1);
-  }
-}
-
-bool has_hash(int file, const core::Digest& expected) {
-  core::Sha256 hash;
-  std::vector<std::uint8_t> piece(256U << 10U);
-  for (;;) {
-    const auto count = ::read(file, piece.data(), piece.size());
-    if (count <= 0) return count == 0 && hash.finish() == expected;
-    hash.update(std::span(piece).first(static_cast<std::size_t>(count)));
-  }
-}
 
 /// NFS cannot rename without replacing, FAT cannot link, and some FUSE mounts can do neither. There the check
 /// and the rename are two steps.
@@ -99,7 +81,8 @@ void create_for_user(const std::filesystem::path& directory, std::error_code& er
 std::string write_advice(int error) {
   if (error == EROFS && core::is_in_container())
     return tr(
-        "In the compose file, remove “:ro” from the folder's line, or add a folder of the host to "
+        "In the compose file, set “read_only: false” under the folder or remove “:ro” from its line, or add "
+        "a folder of the host to "
         "“volumes”. Then run “docker compose up -d”.");
   if (error == EACCES && core::is_in_container())
     return trf("The container's user must own the folder. On the host, run “sudo chown -R {}:{}” on it.",
@@ -155,7 +138,7 @@ void RestoreTarget::adopt(int file) const {
 }
 
 core::Result<core::UniqueFd> RestoreTarget::parent_of(std::string_view path, bool create) const {
-  if (!stays_inside(create && path.ends_with('/') ? rules::ingest::folder_of(path) : path))
+  if (!core::stays_inside(create && path.ends_with('/') ? rules::ingest::folder_of(path) : path))
     return core::fail(core::Errc::kInvalidArgument, trf("The path {} is outside the folder.", path));
   if (!root_) return core::UniqueFd();
   core::UniqueFd directory(::openat(root_.get(), ".", kRestoreDirectoryFlags));
@@ -180,10 +163,10 @@ core::Result<RestoreTarget::State> RestoreTarget::state_of(const RestoredFile& f
         static_cast<std::uint64_t>(linked.st_size) != file.size)
       return false;
     const core::UniqueFd opened(::openat(root_.get(), file.path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
-    return opened && has_hash(opened.get(), file.hash);
+    return opened && core::has_content(opened.get(), file.hash);
   };
   auto parent = parent_of(file.path, false);
-  if (!parent && stays_inside(file.path) && is_reached_by_link()) return State::kSame;
+  if (!parent && core::stays_inside(file.path) && is_reached_by_link()) return State::kSame;
   KADENZA_TRY(const auto directory, std::move(parent));
   if (!directory) return State::kAbsent;
   const std::string name(rules::ingest::name_of(file.path));
@@ -197,7 +180,7 @@ core::Result<RestoreTarget::State> RestoreTarget::state_of(const RestoredFile& f
     return State::kDifferent;
   const core::UniqueFd existing(
       ::openat(directory.get(), name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
-  return existing && has_hash(existing.get(), file.hash) ? State::kSame : State::kDifferent;
+  return existing && core::has_content(existing.get(), file.hash) ? State::kSame : State::kDifferent;
 }
 
 core::Result<void> RestoreTarget::fill(int output, const RestoredFile& file, const Source& source) const {
@@ -288,7 +271,7 @@ bool RestoreTarget::link(const std::string& existing, const std::string& path) c
 
 std::optional<RestoredFile> RestoreTarget::look_at(const std::string& path) const {
   struct stat status {};
-  if (!stays_inside(path) || ::fstatat(root_.get(), path.c_str(), &status, 0) != 0 ||
+  if (!core::stays_inside(path) || ::fstatat(root_.get(), path.c_str(), &status, 0) != 0 ||
       !S_ISREG(status.st_mode))
     return std::nullopt;
   return RestoredFile{path,

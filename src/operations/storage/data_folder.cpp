@@ -42,6 +42,14 @@ core::Result<void> check_owner(const std::filesystem::path& folder) {
 }
 
 core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
+  if (::access(folder.c_str(), W_OK) != 0 && errno == EROFS &&
+      ::access((folder / "blobs").c_str(), F_OK) == 0) {
+    return core::fail(core::Errc::kForbidden,
+                      core::message("data_folder_read_only",
+                                    "{} is on a read-only disk, where a node cannot run. Mount it for "
+                                    "writing, or get its music out with “kadenza rescue”.",
+                                    folder.string()));
+  }
   // In a container, the advice on access is the one that can be followed.
   if (core::is_in_container()) KADENZA_TRY_VOID(check_folder_access(folder));
   KADENZA_TRY_VOID(check_owner(folder));

@@ -180,8 +180,13 @@ core::Result<std::vector<std::uint8_t>> BlobStore::read_all(const core::Digest& 
   return file.run([digest, bytes_max](int blob) { return read_whole_blob(blob, digest, bytes_max); });
 }
 
-core::Result<void> BlobStore::remove(const core::Digest& digest) {
-  return on_disk(Access::kWrite, [digest](const auto& state) { return state->remove(digest); });
+core::Result<void> BlobStore::remove(const core::Digest& digest, Removal reason) {
+  return on_disk(Access::kWrite,
+                 [digest, reason](const auto& state) { return state->remove(digest, reason); });
+}
+
+core::Result<std::shared_ptr<StoreState>> BlobStore::open_state() const {
+  return folder_->current();
 }
 
 core::Result<void> BlobStore::quarantine(const core::Digest& digest, std::string_view extension) {

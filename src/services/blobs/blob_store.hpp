@@ -18,6 +18,7 @@
 #include "core/unique_fd.hpp"
 #include "services/blobs/disk.hpp"
 #include "services/blobs/disk_file.hpp"
+#include "services/blobs/removal.hpp"
 
 namespace kadenza::services::blobs {
 
@@ -30,6 +31,7 @@ struct BlobInfo {
 
 class AudioFolder;
 class StagingFile;
+class StoreState;
 
 /// A blob that is being received, in a file of the store's staging folder. Destroying it before commit()
 /// leaves nothing behind. One owner, one call at a time, any thread; it must not outlive its store.
@@ -90,6 +92,7 @@ class BlobStore {
     std::filesystem::path folder;               ///< created when missing
     std::uint64_t capacity_bytes = kUnlimited;  ///< of blobs stored and being received
     std::filesystem::path data = {};  ///< the data folder, for which blobs leave a reserve; empty: none
+    bool has_attic = false;           ///< an attic::Keeper decides about the files that remove() moves there
   };
 
   /// Whether `folder` is a link or a mount point, and so can fail while its parent works.
@@ -124,8 +127,10 @@ class BlobStore {
   /// are not those of its digest.
   core::Result<std::vector<std::uint8_t>> read_all(const core::Digest& digest, std::uint64_t bytes_max) const;
 
-  /// Takes a blob out of the store; kNotFound when there is none. Descriptors that are open stay readable.
-  core::Result<void> remove(const core::Digest& digest);
+  /// Deletes a blob or moves it to the attic, and logs that. kNotFound when there is none. Descriptors that
+  /// are
+  /// open stay readable.
+  core::Result<void> remove(const core::Digest& digest, Removal reason);
 
   /// Moves a blob out of the store, to quarantine/DIGEST.`extension` in the store's folder.
   core::Result<void> quarantine(const core::Digest& digest, std::string_view extension);
@@ -145,6 +150,8 @@ class BlobStore {
   /// As of the last probe. Never blocks.
   core::DiskStatus status() const;
   const std::shared_ptr<Disk>& disk() const noexcept { return disk_; }
+  /// For the attic. Its I/O belongs in Disk::run(). kUnavailable while the disk is missing. Never blocks.
+  core::Result<std::shared_ptr<StoreState>> open_state() const;
 
  private:
   BlobStore(std::shared_ptr<Disk> disk, std::shared_ptr<AudioFolder> folder) noexcept;

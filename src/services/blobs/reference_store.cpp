@@ -194,7 +194,13 @@ std::set<std::string> ReferenceStore::take_failed_files(const std::filesystem::p
 
 void ReferenceStore::recheck() {
   std::unique_lock lock(mutex_);
-  const auto failed = failed_;
+  std::vector<std::uint64_t> failed;
+  for (auto next = failed_.upper_bound(rechecked_); failed.size() < std::min(failed_.size(), kRecheckedMax);
+       ++next) {
+    if (next == failed_.end()) next = failed_.begin();
+    rechecked_ = next->first;
+    failed.push_back(rechecked_);
+  }
   std::vector<std::shared_ptr<Disk>> disks;
   for (const auto& [path, folder] : folders_) {
     if (folder.disk) disks.push_back(folder.disk);
@@ -203,7 +209,7 @@ void ReferenceStore::recheck() {
   for (const auto& disk : disks) {
     if (core::is_readable(disk->state())) disk->probe(Disk::Probe::kLook);
   }
-  for (const auto& [offset, version] : failed) {
+  for (const auto offset : failed) {
     const auto reference = log_.read(offset);
     if (!reference) continue;
     const auto offsets = offsets_of(reference->digest);

@@ -39,6 +39,8 @@ struct FileVersion {
 /// disk; a reference takes about 80 bytes of memory. Thread-safe; calls block unless they say otherwise.
 class ReferenceStore {
  public:
+  static constexpr std::size_t kRecheckedMax = 100;
+
   struct OpenFile {
     DiskFile file;
     FileVersion version;
@@ -77,7 +79,8 @@ class ReferenceStore {
   core::Result<void> remove(const core::Digest& digest, const FolderFile& file);
   core::Result<void> flush();
   core::Result<std::vector<Reference>> references_in(const std::filesystem::path& folder) const;
-  /// Gives files that were found changed or gone another chance if they have changed again.
+  /// Gives files that were found changed or gone another chance if they have changed again. A mass retag
+  /// leaves thousands, so each call takes the next kRecheckedMax.
   void recheck();
   /// Reads chunks [first, first + count) of each of the record's files from its disk. Those that differ, are
   /// gone or have a read error go to take_failed_files(). Fails if a file cannot be checked, as in an offline
@@ -131,6 +134,7 @@ class ReferenceStore {
   std::unordered_multimap<core::Digest, Entry> entries_;
   std::map<std::uint64_t, FileVersion> failed_;  ///< by offset: the version that had the wrong bytes, if any
   std::map<std::filesystem::path, std::set<std::string>> newly_failed_;
+  std::uint64_t rechecked_ = 0;  ///< the last offset that recheck() took
 };
 
 }  // namespace kadenza::services::blobs

@@ -29,6 +29,7 @@ core::Result<std::unique_ptr<StagingFile>> StagingFile::create(std::shared_ptr<S
   const auto reserved = rewrites ? 0 : expected_size.value_or(0);
   if (expected_size) KADENZA_TRY_VOID(store->check_disk_space(*expected_size, rewrites));
   if (!rewrites) KADENZA_TRY_VOID(store->usage().reserve(reserved));
+  store->make_room(0);
   auto file = store->create_staging_file();
   if (!file) {
     store->usage().release(reserved);
@@ -58,6 +59,7 @@ void StagingFile::discard() noexcept {
   }
   name_.clear();
   store_->usage().release(std::exchange(reserved_, 0));
+  store_->add_staged(-std::exchange(staged_, 0));
 }
 
 core::Result<void> StagingFile::append(std::span<const std::uint8_t> bytes,
@@ -95,6 +97,11 @@ core::Result<void> StagingFile::write(std::span<const std::uint8_t> bytes) {
   if (!rewrites_) KADENZA_TRY_VOID(reserve_for(size_ + bytes.size()));
   // Transfers that began together may not all fit.
   if (store_->shares_data_disk()) KADENZA_TRY_VOID(store_->check_disk_space(bytes.size(), rewrites_));
+  if (!rewrites_) {
+    store_->add_staged(std::ssize(bytes));
+    staged_ += std::ssize(bytes);
+  }
+  store_->make_room(bytes.size());
   while (!bytes.empty()) {
     const auto put = ::pwrite(fd_->get(), bytes.data(), bytes.size(), static_cast<off_t>(size_));
     if (put < 0 && errno == EINTR) continue;
@@ -151,6 +158,7 @@ core::Result<BlobInfo> StagingFile::store_durably() {
   KADENZA_TRY(auto info, describe());
   // The blob that it was to replace may have been deleted meanwhile.
   if (rewrites_ && !store_->contains(info.digest).value_or(false)) KADENZA_TRY_VOID(reserve_for(size_));
+  store_->add_staged(-std::exchange(staged_, 0));
   KADENZA_TRY_VOID(store_->publish(name_, info.digest, info.size));
   return info;
 }

@@ -50,6 +50,7 @@ class StagingFile {
   std::uint64_t reserved_;
   const bool rewrites_;
   std::uint64_t size_ = 0;
+  std::int64_t staged_ = 0;    ///< what StoreState::add_staged() has been told
   std::uint64_t flushed_ = 0;  ///< bytes that flush_ahead() has handed to the disk
   ChunkHasher hasher_;
   std::optional<BlobInfo> info_;   ///< once it is complete

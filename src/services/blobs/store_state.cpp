@@ -12,8 +12,11 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include "core/file_hash.hpp"
+#include "core/log.hpp"
 #include "core/message_ids.hpp"
 #include "core/sha256.hpp"
+#include "rules/journal/journal.hpp"
 #include "services/blobs/posix_error.hpp"
 
 namespace kadenza::services::blobs {
@@ -68,19 +71,12 @@ int for_each_entry(int parent, const std::string& name, const std::function<void
   return error;
 }
 
-/// Whether an open file has exactly this content.
-bool is_whole(int file, const core::Digest& digest, std::uint64_t size) {
-  struct stat status {};
-  if (::fstat(file, &status) != 0 || static_cast<std::uint64_t>(status.st_size) != size) return false;
-  core::Sha256 hash;
-  std::vector<std::uint8_t> buffer(256 * 1024);
-  for (std::uint64_t offset = 0; offset < size;) {
-    const auto got = ::pread(file, buffer.data(), buffer.size(), static_cast<off_t>(offset));
-    if (got <= 0) return false;
-    hash.update(std::span(buffer.data(), static_cast<std::size_t>(got)));
-    offset += static_cast<std::uint64_t>(got);
-  }
-  return hash.finish() == digest;
+/// Until the journals have been read, a file that no folder is known to have had is worth as little as old
+/// tags.
+Attic::Kind first_kind(Removal reason) {
+  if (reason == Removal::kSurplus) return Attic::Kind::kSurplus;
+  if (reason == Removal::kDuplicate) return Attic::Kind::kDuplicate;
+  return reason == Removal::kGivenUp ? Attic::Kind::kOther : Attic::Kind::kOldTags;
 }
 
 }  // namespace
@@ -89,6 +85,8 @@ core::Result<std::unique_ptr<StoreState>> StoreState::open(const BlobStore::Opti
   std::unique_ptr<StoreState> state(new StoreState(options.capacity_bytes));
   KADENZA_TRY_VOID(state->open_folders(options.folder));
   KADENZA_TRY_VOID(state->clear_staging());
+  state->attic_ = std::make_unique<Attic>(state->path() / rules::journal::kAtticDirectory);
+  state->has_attic_ = options.has_attic;
   struct stat data {};
   state->has_reserve_ = ::stat(options.data.c_str(), &data) == 0;
   state->shares_data_disk_ = state->has_reserve_ && data.st_dev == state->objects_status_.st_dev;
@@ -141,6 +139,7 @@ core::Result<void> StoreState::clear_staging() {
 }
 
 void StoreState::count_stored(const std::stop_token& stop) {
+  attic_->load();
   for (unsigned folder = 0; folder < kFolders && !stop.stop_requested(); ++folder) count_folder(folder);
   usage_.counted();
 }
@@ -169,7 +168,8 @@ core::Result<StoreState::NewFile> StoreState::create_staging_file() {
 }
 
 void StoreState::discard_staging_file(const std::string& name) noexcept {
-  ::unlinkat(staging_.get(), name.c_str(), 0);
+  if (::unlinkat(staging_.get(), name.c_str(), 0) != 0 && errno != ENOENT)
+    core::log::warn("{}", posix_failure(errno, "remove a staging file").error().detail);
 }
 
 core::Result<core::UniqueFd> StoreState::open_staging_file(const std::string& name) const {
@@ -185,7 +185,7 @@ core::Result<void> StoreState::place(const std::string& staging_name, const core
   const std::scoped_lock lock(folder_lock(folder));
   std::int64_t size_before = 0;
   if (const core::UniqueFd present(::openat(objects_.get(), path.c_str(), O_RDONLY | O_CLOEXEC)); present) {
-    if (is_whole(present.get(), digest, size)) {
+    if (core::has_content(present.get(), digest)) {
       discard_staging_file(staging_name);
       return {};
     }
@@ -205,6 +205,8 @@ core::Result<void> StoreState::publish(const std::string& staging_name, const co
   KADENZA_TRY_VOID(place(staging_name, digest, size));
   // Also when the blob was there: whoever put it there may not have synced its folder yet.
   if (::fsync(folder.get()) != 0) return posix_failure(errno, "sync the folder of a received file");
+  if (const auto removed = attic_->remove({digest}, "stored_again"); !removed)
+    core::log::warn("{}", removed.error().detail);
   return {};
 }
 
@@ -221,17 +223,43 @@ core::Result<core::UniqueFd> StoreState::open_blob(const core::Digest& digest) c
   return posix_failure(errno, "open a stored file");
 }
 
-core::Result<void> StoreState::remove(const core::Digest& digest) {
+std::filesystem::path StoreState::path() const {
+  return fmt::format("/proc/self/fd/{}", root_.get());
+}
+
+/// A folder's file may have arrived before its first journal line. A member that is started standalone has no
+/// keeper to decide, so it keeps only what a folder has held.
+bool StoreState::may_keep(Removal reason) const {
+  const bool was_held = reason == Removal::kGivenUp || reason == Removal::kOldTags;
+  const bool has_journals = ::faccessat(root_.get(), rules::journal::kDirectory, F_OK, 0) == 0;
+  return has_attic_ ? was_held || has_journals : was_held && has_journals;
+}
+
+core::Result<void> StoreState::remove(const core::Digest& digest, Removal reason) {
   const auto folder = folder_of(digest);
-  const auto path = blob_path(digest);
-  const std::scoped_lock lock(folder_lock(folder));
+  const auto name = blob_path(digest);
+  // The second, since for a moment the file counts both as stored and as in the attic.
+  const std::scoped_lock lock(folder_lock(folder), eviction_mutex_);
   struct stat status {};
-  if (::fstatat(objects_.get(), path.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0 ||
-      ::unlinkat(objects_.get(), path.c_str(), 0) != 0) {
+  if (::fstatat(objects_.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
     if (errno == ENOENT) return core::fail(core::Errc::kNotFound, "this node does not store that file");
     return posix_failure(errno, "remove a stored file");
   }
+  const Attic::File file{static_cast<std::uint64_t>(status.st_size), Attic::kNew, first_kind(reason)};
+  // A restore is about to write as much to this disk.
+  const auto disk = space().value_or(Space());
+  bool is_kept =
+      may_keep(reason) && (reason != Removal::kDuplicate || disk.unused >= disk.size / Attic::kSparePart);
+  if (is_kept) {
+    auto moved = attic_->take(path() / "objects" / name, digest, file);
+    if (!moved && moved.error().code != core::Errc::kNoSpace) return moved;
+    is_kept = moved.has_value();
+  }
+  if (!is_kept && ::unlinkat(objects_.get(), name.c_str(), 0) != 0)
+    return posix_failure(errno, "remove a stored file");
   add_stored(folder, -static_cast<std::int64_t>(status.st_size));
+  core::log::info("stored file {} ({} bytes) {}; reason: {}", digest.text(), file.size,
+                  is_kept ? "moved to the attic" : "deleted", name_of(reason));
   return {};
 }
 
@@ -286,12 +314,36 @@ core::Result<StoreState::Space> StoreState::space() const {
   Space found{.available = static_cast<std::uint64_t>(disk.f_bavail) * disk.f_frsize,
               .reserve = 0,
               .read_only = (disk.f_flag & ST_RDONLY) != 0};
+  found.size = size;
+  found.unused = found.available;
+  found.available += attic_->bytes();
   if (shares_data_disk_) {
     found.reserve = std::min(size / 4, std::clamp(size / 50, 256 * kMebibyte, 1024 * kMebibyte));
   } else if (has_reserve_) {
     found.reserve = std::min(size / 16, 64 * kMebibyte);  // for sidecars
   }
   return found;
+}
+
+void StoreState::free_up_to(std::uint64_t unused, std::string_view reason, const Attic::Filter& may_go) {
+  const std::scoped_lock lock(eviction_mutex_);
+  const auto before = space();
+  if (!before || before->unused >= unused) return;
+  const auto kept = attic_->bytes();
+  attic_->evict(unused - before->unused, reason, may_go);
+  // Btrfs and ZFS show freed space only after a commit, and until then each write would evict more.
+  if (attic_->bytes() < kept && space().value_or(Space()).unused <= before->unused) ::syncfs(root_.get());
+}
+
+void StoreState::make_room(std::uint64_t bytes) {
+  if (attic_->bytes() == 0) return;
+  if (const auto found = space()) free_up_to(found->reserve + bytes, "disk_full");
+  const std::scoped_lock lock(eviction_mutex_);
+  auto taken = usage_.stored();  // first, so that a file which is being committed does not count twice
+  taken += static_cast<std::uint64_t>(staged_);
+  if (taken > usage_.capacity()) return;  // nothing would fit anyway, and the capacity may be a typo
+  const auto left = usage_.capacity() - taken, kept = attic_->bytes();
+  if (kept > left) attic_->evict(kept - left, "capacity");
 }
 
 core::Result<void> StoreState::check_disk_space(std::uint64_t bytes, bool temporary) const {

@@ -17,6 +17,7 @@
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/unique_fd.hpp"
+#include "services/blobs/attic.hpp"
 #include "services/blobs/blob_store.hpp"
 #include "services/blobs/usage.hpp"
 
@@ -28,6 +29,7 @@ namespace kadenza::services::blobs {
 ///   staging/N       blobs being received
 ///   objects/ab/ab…  blobs, by the base32 of their digest; 1,024 folders by its first two characters
 ///   quarantine/     files set aside for the operator; not counted, never deleted
+///   attic/          see Attic; counts as free space, and gives way to every write
 /// Thread-safe. Files enter, leave and are counted under the lock of their folder, so that each is counted
 /// exactly once while the first count runs.
 class StoreState {
@@ -51,22 +53,33 @@ class StoreState {
 
   core::Result<bool> contains(const core::Digest& digest) const;
   core::Result<core::UniqueFd> open_blob(const core::Digest& digest) const;
-  core::Result<void> remove(const core::Digest& digest);
+  core::Result<void> remove(const core::Digest& digest, Removal reason);
   core::Result<void> quarantine(const core::Digest& digest, std::string_view extension);
 
   /// The blobs in one of the kFolders.
   core::Result<std::vector<core::Digest>> list(unsigned folder) const;
 
   struct Space {
-    std::uint64_t available = 0;
-    std::uint64_t reserve = 0;  ///< of `available`, what blobs may not take
+    std::uint64_t available = 0;  ///< with what the attic takes
+    std::uint64_t reserve = 0;    ///< of `available`, what blobs may not take
     bool read_only = false;
+    std::uint64_t size = 0, unused = 0;  ///< of the disk
 
     std::uint64_t free() const { return available - std::min(available, reserve); }
   };
   core::Result<Space> space() const;
   /// kNoSpace when `bytes` more would cut into the reserve, or into its second half if they are `temporary`.
   core::Result<void> check_disk_space(std::uint64_t bytes, bool temporary) const;
+  /// Evicts from the attic until it fits the capacity, and `bytes` more leave the reserve alone.
+  void make_room(std::uint64_t bytes);
+  /// Evicts those files until the disk has `unused` bytes.
+  void free_up_to(std::uint64_t unused, std::string_view reason, const Attic::Filter& may_go = {});
+  /// Counts what staging files have written. A size that is only announced evicts nothing.
+  void add_staged(std::int64_t bytes) { staged_ += bytes; }
+  Attic& attic() { return *attic_; }
+  /// Leads to this folder even if its disk is unmounted. Only for this process.
+  std::filesystem::path path() const;
+
   bool shares_data_disk() const noexcept { return shares_data_disk_; }
 
   /// Writes and deletes a small file. Returns errno, or 0.
@@ -86,6 +99,7 @@ class StoreState {
 
   core::Result<void> open_folders(const std::filesystem::path& root);
   core::Result<void> clear_staging();
+  bool may_keep(Removal reason) const;
   void count_stored(const std::stop_token& stop);
   void count_folder(unsigned folder);
   std::mutex& folder_lock(unsigned folder) { return folder_locks_[folder % kFolderLocks]; }
@@ -95,6 +109,10 @@ class StoreState {
 
   core::UniqueFd root_, lock_, staging_, objects_;
   struct stat objects_status_ {};
+  std::unique_ptr<Attic> attic_;
+  std::mutex eviction_mutex_;  ///< so that two writers do not both free the same amount
+  std::atomic<std::int64_t> staged_ = 0;
+  bool has_attic_ = false;
   bool has_reserve_ = false;
   bool shares_data_disk_ = false;
   std::atomic<bool> retired_ = false;

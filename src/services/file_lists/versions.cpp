@@ -22,13 +22,7 @@ using core::Task;
 using listeners::Store;
 using rules::ingest::KnownFile;
 
-/// The trash counts only the days on which a node runs, so it may keep a file for longer than kRetention.
-constexpr auto kVersionLifetime = 3 * core::kRetention;
 constexpr std::size_t kVersionKeyLength = 20;
-
-std::string versions_index(std::string_view folder_id) {
-  return fmt::format("folder-versions/{}", folder_id);
-}
 
 std::string encode_version(Version version) {
   for (core::FileIdentity& song : version.file.songs) song.tags = {};  // only a retag needs them
@@ -40,10 +34,8 @@ Task<Result<bool>> drop_from_shard(Store& store, std::string name, const Version
   KADENZA_CO_TRY(const auto read, co_await store.read(name, deadline));
   Fields dropped;
   for (const auto& [key, entry] : read.document.fields.entries()) {
-    const auto end = entry.value ? entry.value->find('\0') : std::string::npos;
-    if (end == std::string::npos) continue;
-    const auto file = rules::ingest::decode_known_file(std::string_view(*entry.value).substr(end + 1));
-    if (file && matches(entry.value->substr(0, end), *file)) dropped.emplace(key, std::nullopt);
+    const auto version = entry.value ? decode_version(*entry.value) : std::nullopt;
+    if (version && matches(version->path, version->file)) dropped.emplace(key, std::nullopt);
   }
   if (!dropped.empty()) KADENZA_CO_TRY_VOID(co_await write_fields(store, name, std::move(dropped), deadline));
   co_return read.complete;
@@ -69,6 +61,18 @@ Task<Result<void>> drop_old_shards(Store& store, std::string name, const listene
 }
 
 }  // namespace
+
+std::string versions_index(std::string_view folder_id) {
+  return fmt::format("folder-versions/{}", folder_id);
+}
+
+std::optional<Version> decode_version(std::string_view value) {
+  const auto end = value.find('\0');
+  auto file =
+      end != std::string_view::npos ? rules::ingest::decode_known_file(value.substr(end + 1)) : std::nullopt;
+  if (!file) return std::nullopt;
+  return Version{std::string(value.substr(0, end)), std::move(*file)};
+}
 
 Task<Result<void>> add_versions(Store& store, std::string folder_id, std::vector<Version> versions,
                                 core::Deadline deadline) {

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "core/song_editor.hpp"
 #include "services/file_lists/file_lists.hpp"
 
 /// Stores the history of a folder's file list. A version is an earlier entry, valid from its `since` to just
@@ -13,10 +15,18 @@
 /// memory. Errors are those of the store.
 namespace kadenza::services::file_lists {
 
+/// The trash counts only the days on which a node runs, so it may keep a file for longer than kRetention.
+inline constexpr auto kVersionLifetime = 3 * core::kRetention;
+
 struct Version {
   std::string path;
   rules::ingest::KnownFile file;
 };
+
+/// The index of a folder's versions. Shard N is that name, a slash and N.
+std::string versions_index(std::string_view folder_id);
+/// The value of a shard's field; none if it is malformed.
+std::optional<Version> decode_version(std::string_view value);
 
 /// Appends versions; safe to retry after a failure. Also drops the shards whose versions have long left the
 /// trash.

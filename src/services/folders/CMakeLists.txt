@@ -9,7 +9,8 @@ kadenza_library(kadenza_services_folders
           folder_playlists.cpp hung_paths.cpp disc_images.cpp
           changes/audio_proof.cpp changes/old_tags.cpp changes/originals.cpp changes/review.cpp verify/restore_test.cpp
           changes/accept_plan.cpp folder_events.cpp hard_links.cpp previews.cpp
+          history/journal_erasure.cpp history/past.cpp history/purges.cpp
           vanished/deletions.cpp vanished/moves.cpp vanished/upgrades.cpp
   LINK kadenza_core kadenza_core_json kadenza_rules_ingest kadenza_rules_ingest_library kadenza_rules_scanning kadenza_services_catalogue kadenza_services_file_lists
-       kadenza_services_listeners Boost::json fmt)
+       kadenza_rules_journal kadenza_services_listeners Boost::json fmt)
 target_sources(kadenza_services_folders PRIVATE access_advice.cpp successors.cpp)

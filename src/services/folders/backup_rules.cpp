@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/text.hpp"
+#include "rules/ingest/file_roles.hpp"
 #include "rules/ingest/grouping.hpp"
 #include "rules/ingest/ignore_rules.hpp"
 #include "rules/ingest/name_rules.hpp"
@@ -109,6 +110,10 @@ core::Message gap_reason(rules::ingest::KnownFile::Gap gap) {
   if (gap == rules::ingest::KnownFile::Gap::kTooLarge)
     return core::message("folder_gap_too_large", "not backed up: it is larger than 4 GiB");
   return core::message("folder_gap_unreadable", "not backed up: the node may not read it");
+}
+
+core::Message access_denied_reason() {
+  return core::message("folder_file_access_denied", "the node may not read it");
 }
 
 }  // namespace kadenza::services::folders

@@ -47,5 +47,7 @@ class MusicDirectories {
 /// Whether a file that is not a song belongs in the backup.
 bool is_backed_up(const FolderSettings& settings, const SeenFile& file, bool near_music);
 core::Message gap_reason(rules::ingest::KnownFile::Gap gap);
+/// For a listed file that the node may no longer read. It may well have a backup.
+core::Message access_denied_reason();
 
 }  // namespace kadenza::services::folders

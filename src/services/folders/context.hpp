@@ -25,6 +25,8 @@
 
 namespace kadenza::services::folders {
 
+class Journals;
+
 /// The services, executors and settings shared by all library folders of a node. FolderService owns the
 /// Context, but not the services that it refers to: they must live until FolderService::stop() has completed.
 struct Context {
@@ -67,6 +69,7 @@ struct Context {
   std::shared_ptr<DeferredFiles> deferred_files = std::make_shared<DeferredFiles>();
   std::optional<core::NodeId> self = {};  ///< none on a standalone node
   bool notifies = false;                  ///< the setting serve.notify has a URL
+  Journals* journals = nullptr;           ///< null on a standalone node
 
   core::Deadline deadline() const { return clock.now() + std::chrono::minutes(2); }
 };

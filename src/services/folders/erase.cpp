@@ -28,6 +28,9 @@
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/history/journal_erasure.hpp"
+#include "services/folders/history/journals.hpp"
+#include "services/folders/history/purges.hpp"
 #include "services/folders/hung_paths.hpp"
 #include "services/folders/owners.hpp"
 #include "services/folders/previews.hpp"
@@ -42,8 +45,7 @@ using core::Task;
 using rules::ingest::KnownFile;
 
 constexpr std::size_t kErasedRememberedMax = 4000;
-constexpr core::Duration kEvictionPeriod = std::chrono::minutes(5),
-                         kIdleEvictionPeriod = std::chrono::hours(1);
+constexpr core::Duration kEvictionPeriod = std::chrono::minutes(5);
 
 Task<void> evict_file(const Context& context, core::Digest file) {
   const auto rows = co_await context.referenced_songs.rows_with(file);
@@ -62,7 +64,7 @@ Task<Result<void>> announce_erased(const Context& context, const std::set<core::
   KADENZA_CO_TRY(const auto read, co_await context.documents.read(name, context.deadline()));
   file_lists::Fields fields;
   for (auto file = files.begin(); file != files.end() && fields.size() < kErasedRememberedMax; ++file)
-    fields.emplace(file->text(), "");
+    fields.emplace(file->text(), kErasedWithPurge);
   std::multimap<crdt::Stamp, std::string> earlier;
   for (const auto& [key, entry] : read.document.fields.entries()) {
     if (entry.value) earlier.emplace(entry.stamp, key);
@@ -148,6 +150,7 @@ class Erasure {
     KADENZA_CO_TRY_VOID(co_await spare_last_backups());
     if (request_.dry_run) co_await warn_of_only_copies();
     if (request_.dry_run) KADENZA_CO_TRY_VOID(co_await preview());
+    KADENZA_CO_TRY_VOID(co_await journals_.select(files_, staying_, result_));
     std::set<core::Digest> announced;
     if (!request_.dry_run) {
       announced = co_await unscanned_contents();
@@ -160,7 +163,9 @@ class Erasure {
       for (const core::Song& row : rows) KADENZA_CO_TRY_VOID(co_await sort_out(row));
     }
     if (request_.dry_run) co_return result_;
+    KADENZA_CO_TRY_VOID(co_await journals_.announce());
     KADENZA_CO_TRY_VOID(co_await expire());
+    if (context_.journals != nullptr) co_await context_.journals->list();  // has the online members purge now
     for (const core::Digest& file : files_) co_await evict_file(context_, file);
     announced.insert(files_.begin(), files_.end());
     KADENZA_CO_TRY_VOID(co_await announce_erased(context_, announced));
@@ -219,7 +224,7 @@ class Erasure {
 
   void note_audio(const KnownFile& file) {
     for (const std::string& path : retagged_copies(folder_.list->known(), file)) {
-      if (!is_target(path)) copies_[path].insert(hold_id(folder_, *held_file(file)));
+      if (!is_target(path)) copies_[path].emplace(hold_id(folder_, *held_file(file)), held_file(file)->audio);
     }
     for (const core::FileIdentity& song : file.songs) {
       streams_.insert(song.stream);
@@ -286,7 +291,7 @@ class Erasure {
   }
 
   Task<Result<void>> find_versions() {
-    bool found = false;
+    KADENZA_CO_TRY(bool found, co_await journals_.load());
     const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
       found = found || is_target(path);
       if (is_target(path) || is_earlier_name(file)) take(path_of_key(path), file);
@@ -374,6 +379,7 @@ class Erasure {
         if (overwritten_.contains(held.audio) || files_.contains(held.audio))
           needed_.insert(hold_id(folder_, held));
         if (!files_.contains(held.audio)) continue;
+        staying_.insert(held.audio);
         if (is_original(path)) {
           name(core::message("folder_erase_other_original",
                              "An earlier version of {} has the same content. “kadenza folder accept” on that "
@@ -477,7 +483,10 @@ class Erasure {
                    co_await context_.referenced_songs.backup(no_songs, request_.folder, files));
     for (std::size_t i = 0; i < paths.size() && !backup.nodes.empty(); ++i) {
       if (backup.files[i].copies > 0) continue;
-      needed_.merge(copies_.at(paths[i]));
+      for (const auto& [hold, file] : copies_.at(paths[i])) {
+        needed_.insert(hold);
+        staying_.insert(file);
+      }
       name(
           core::message("folder_erase_last_backup",
                         "{} has the same audio and no backup of its own yet, so this one stays in the trash.",
@@ -567,7 +576,8 @@ class Erasure {
   std::set<core::Digest> listed_;          ///< the last content of each path in the file list
   std::set<core::Digest> last_contents_;   ///< of each path, listed or not
   std::set<core::SongId> needed_;          ///< the holds that other paths of the folder need
-  std::map<std::string, std::set<core::SongId>>
+  std::set<core::Digest> staying_;         ///< the erased files of those holds
+  std::map<std::string, std::map<core::SongId, core::Digest>>
       copies_;  ///< files that stay, and the erased holds with their audio
   std::multimap<core::Digest, KnownFile> last_recordings_;  ///< those of `last_contents_`, by stream
   std::map<core::Digest, OtherVersion> overwritten_;        ///< the paths' other recordings
@@ -576,6 +586,7 @@ class Erasure {
   std::vector<file_lists::ListedFolder> folders_;
   std::vector<core::SongId> doomed_;
   std::set<std::string> named_;
+  JournalErasure journals_{folder_, request_.within};
   Erased result_;
 };
 
@@ -586,24 +597,13 @@ Task<Result<Erased>> erase_files(FolderState& folder, PruneRequest request) {
   co_return co_await erasure.run();
 }
 
-/// Reading the document costs a connection to every member while it does not exist. An erasure changes the
-/// catalogue just before it is announced, so the two periods after a change read it, and otherwise few do.
 Task<void> evict_erased_files(const Context& context) {
   const std::string name(kErasedDocument);
   std::map<std::string, crdt::Stamp> evicted;
-  auto totals = co_await context.library.totals(context.deadline());
-  std::uint64_t version = totals ? totals->version : 0;
-  int reads_due = 1;
-  core::Instant last_read{};
   while (true) {
     co_await context.timers.sleep_until(context.clock.now() + kEvictionPeriod);
-    totals = co_await context.library.totals(context.deadline());
-    if (!totals || std::exchange(version, totals->version) != totals->version) reads_due = 2;
-    if (reads_due == 0 && context.clock.now() - last_read < kIdleEvictionPeriod) continue;
     const auto read = co_await context.documents.read(name, context.deadline());
     if (!read) continue;
-    last_read = context.clock.now();
-    if (reads_due > 0 && read->complete) --reads_due;
     for (const auto& field : read->document.fields.entries()) {
       const auto file = field.second.value ? core::Digest::parse(field.first) : std::nullopt;
       if (file && std::exchange(evicted[field.first], field.second.stamp) != field.second.stamp)

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/holds.hpp"
+#include "core/relative_path.hpp"
 #include "core/sha256.hpp"
 #include "rules/ingest/ignore_rules.hpp"
 #include "services/file_lists/versions.hpp"
@@ -17,6 +18,8 @@
 #include "services/folders/changes/originals.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/history/journals.hpp"
+#include "services/folders/history/past.hpp"
 #include "services/folders/vanished/upgrades.hpp"
 #include "services/folders/walk.hpp"
 #include "services/listeners/parallel.hpp"
@@ -103,13 +106,6 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   listing.files.push_back(std::move(file));
 }
 
-std::string path_with_hash(const std::filesystem::path& path, const core::Digest& hash) {
-  constexpr std::size_t kStemBytesMax = 230, kHashLength = 8;
-  const auto stem = path.stem().string();
-  return path.parent_path() / ((stem.size() > kStemBytesMax ? "[" : stem + " [") +
-                               hash.text().substr(0, kHashLength) + ']' + path.extension().string());
-}
-
 /// The newest original gets its path, and the older ones have their hashes in their names. `undoable` is set
 /// for a repair.
 void add_original(const rules::ingest::KnownFiles& known, const std::string& key,
@@ -133,7 +129,7 @@ void add_original(const rules::ingest::KnownFiles& known, const std::string& key
       return;
     }
   } else if (!is_newest) {
-    file.path = path_with_hash(file.path, file.stored.audio);
+    file.path = core::path_with_hash(file.path, file.stored.audio);
   }
   wanted.push_back({listing.files.size()});
   listing.files.push_back(std::move(file));
@@ -265,7 +261,7 @@ Task<Result<void>> fall_back_on_song(const Context& context, BackupFile& file, b
 }
 
 Task<Result<void>> locate_files(const Context& context, std::string folder, BackupListing& listing,
-                                const std::vector<WantedFile>& wanted, bool of_the_past) {
+                                const std::vector<WantedFile>& wanted) {
   std::vector<library::FileSong> files;
   files.reserve(wanted.size());
   for (const WantedFile& file : wanted) files.push_back(listing.files[file.index].stored);
@@ -292,11 +288,34 @@ Task<Result<void>> locate_files(const Context& context, std::string folder, Back
                              backup.songs[of_songs[i]].readable);
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(of_songs.size(), std::move(fall_back)));
-  for (const WantedFile& file : wanted) {
-    auto& reason = listing.files[file.index].unavailable;
-    if (reason && of_the_past && backup.complete)
-      reason =
-          core::message("folder_restore_expired", "This version was never backed up, or has left the trash.");
+  co_return Result<void>();
+}
+
+Task<Result<void>> list_past(const Context& context, std::string folder, const BackupQuery& query,
+                             BackupListing& listing) {
+  KADENZA_CO_TRY(const auto then, co_await folder_at(context, folder, *query.at));
+  std::vector<WantedFile> wanted;
+  for (const auto& entry : then.files) add_backup_entry(entry.first, entry.second, query, listing, wanted);
+  listing.complete = then.complete;
+  listing.reach = then.reach;
+  if (!wanted.empty()) KADENZA_CO_TRY_VOID(co_await locate_files(context, folder, listing, wanted));
+  for (const WantedFile& one : wanted) {
+    BackupFile& file = listing.files[one.index];
+    if (!file.unavailable) continue;
+    if (then.stored.contains(file.stored.audio)) {
+      file.stored.id = {};
+      file.unavailable.reset();
+      file.other_rip.reset();
+    } else if (then.silent) {
+      file.unavailable = core::message(
+          "folder_restore_silent",
+          "The node {} may have this version, but it is offline or runs an older version of Kadenza.",
+          *then.silent);
+      listing.complete = false;
+    } else if (listing.all_online) {
+      file.unavailable =
+          core::message("folder_restore_expired", "This version was never backed up, or is no longer kept.");
+    }
   }
   co_return Result<void>();
 }
@@ -343,10 +362,7 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
   BackupListing listing;
   std::vector<WantedFile> wanted;
   if (query.at) {
-    KADENZA_CO_TRY(const auto then, co_await file_lists::files_at(context.documents, list->id(), *query.at,
-                                                                  context.deadline()));
-    for (const auto& entry : then.files) add_backup_entry(entry.first, entry.second, query, listing, wanted);
-    listing.complete = then.complete;
+    KADENZA_CO_TRY_VOID(co_await list_past(context, list->id(), query, listing));
   } else {
     if (!query.suspect && !query.originals) {
       if (query.within.empty())
@@ -369,7 +385,7 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
         if (query.originals) {
           wanted.push_back({listing.files.size()});
           listing.files.push_back(
-              {path_with_hash(path, suspect->audio), file.suspect->stamp.modified_ns, *suspect});
+              {core::path_with_hash(path, suspect->audio), file.suspect->stamp.modified_ns, *suspect});
         }
       }
       if (query.originals && !query.suspect) continue;
@@ -381,8 +397,7 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
     }
     listing.complete = list.is_complete();
   }
-  if (!wanted.empty())
-    KADENZA_CO_TRY_VOID(co_await locate_files(context, list->id(), listing, wanted, query.at.has_value()));
+  if (!wanted.empty()) KADENZA_CO_TRY_VOID(co_await locate_files(context, list->id(), listing, wanted));
   if (query.suspect) repair_with_earlier_tags(list->known(), listing);
   if (!query.at)
     KADENZA_CO_TRY_VOID(co_await use_earlier_tags(context, list->id(), listing, wanted, query.originals));
@@ -396,6 +411,8 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
 core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& context, core::SongId song,
                                                                 core::Digest audio, core::ByteRange range) {
   range.length = std::min(range.length, kBackupReadBytesMax);
+  if (song == core::SongId{} && context.journals != nullptr)
+    co_return co_await context.journals->read(audio, range);
   KADENZA_CO_TRY(const auto stream, co_await context.library.open(song, audio, range, context.deadline()));
   std::vector<std::uint8_t> bytes(range.length);
   std::size_t filled = 0;

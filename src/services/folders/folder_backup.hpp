@@ -50,8 +50,9 @@ struct BackupListing {
   bool complete = true;           ///< false: too few nodes answered, so files may be missing
   bool all_online = true;         ///< false: an unavailable file may be on an offline node
   std::uint64_t bytes = 0;
-  std::uint64_t left_out = 0;   ///< files that the backup's rules do not cover
-  std::uint64_t originals = 0;  ///< in the folder, whether or not `files` has them
+  std::uint64_t left_out = 0;           ///< files that the backup's rules do not cover
+  std::uint64_t originals = 0;          ///< in the folder, whether or not `files` has them
+  std::optional<core::WallTime> reach;  ///< as in PastFolder
 };
 
 /// Every file of the backup, and whether an online node has it: a read would wait for offline nodes until its
@@ -59,7 +60,8 @@ struct BackupListing {
 core::Task<core::Result<BackupListing>> list_backup(const Context& context, SharedFileList& list,
                                                     BackupQuery query);
 
-/// The start of `range`, at most kBackupReadBytesMax, from whichever node has this audio.
+/// The start of `range`, at most kBackupReadBytesMax, from whichever node has this audio. Without a
+/// `song`, that includes the attics.
 core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& context, core::SongId song,
                                                                 core::Digest audio, core::ByteRange range);
 

@@ -28,6 +28,7 @@
 #include "services/folders/file_reader.hpp"
 #include "services/folders/folder_events.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/history/past.hpp"
 #include "services/folders/hung_paths.hpp"
 #include "services/folders/owners.hpp"
 #include "services/folders/previews.hpp"
@@ -385,11 +386,12 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
   settings.path = request.path;
   settings.removed = false;
   settings.configured = configured;
-  if (!request.for_restore && !request.configured)
+  if (!request.for_restore && !request.configured && !request.options_only)
     settings.companions = settings.disc_images = settings.shares_exclusions = true;
   const auto owner = folder_owner(context_, request.owner.empty() ? settings.owner : request.owner);
   // A restore must not depend on an account. The scan warns about a disabled one.
-  if (!owner && !request.for_restore && !request.configured) co_return std::unexpected(owner.error());
+  if (!owner && !request.for_restore && !request.configured && !request.options_only)
+    co_return std::unexpected(owner.error());
   if (owner) settings.owner = core::owner_key(*owner);
   settings.exclude = request.exclude.value_or(settings.exclude);
   std::erase(settings.exclude, "");
@@ -433,6 +435,7 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
   if (!request.configured) KADENZA_CO_TRY_VOID(co_await restores_->await_inheritance());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (request.path.starts_with('/')) request.path = normal_path(request.path);
+  if (request.options_only) KADENZA_CO_TRY_VOID(select(request.path));
   // Consent can be withdrawn while the disk is gone.
   const bool only_hides = request.browsable == false && folders_.contains(request.path);
   auto check = [this, &request, only_hides, registry = registry_]() -> Result<void> {
@@ -578,6 +581,28 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   if (state.listed && reader && !is_taken_over) (void)co_await share_options(context_, settings);
   KADENZA_CO_TRY_VOID(co_await restores_->drop(settings.id));
   co_return co_await store(std::move(settings));
+}
+
+Task<Result<FoundFolder>> FolderService::find_past(std::string selector, bool reload) {
+  if (!reload && forgotten_ && forgotten_->listed.id == selector) co_return *forgotten_;
+  auto found = co_await find(selector, reload);
+  if (found && (found->local || found->listed.id == selector || Owners(context_).is_own(found->listed)))
+    co_return found;
+  auto forgotten = co_await forgotten_folders(context_);
+  if (!forgotten && !found && found.error().code == Errc::kNotFound)
+    co_return std::unexpected(forgotten.error());
+  if (!forgotten) co_return found;
+  const auto is_own = [this](const ListedFolder& folder) { return folder.node == context_.node; };
+  std::ranges::stable_partition(*forgotten, is_own);
+  for (const ListedFolder& folder : *forgotten) {
+    // Friends often use the same path.
+    if (!is_own(folder) && (found || found.error().code == Errc::kConflict)) break;
+    if (!selector.empty() && selector != folder.id && selector != folder.root) continue;
+    const FoundFolder past{folder, nullptr, std::make_shared<SharedFileList>(context_, folder.id)};
+    KADENZA_CO_TRY_VOID(co_await past.list->load());
+    co_return forgotten_.emplace(past);
+  }
+  co_return found;
 }
 
 Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forget) {

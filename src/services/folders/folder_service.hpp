@@ -34,7 +34,8 @@ struct AddRequest {
   bool visible = false;  ///< the caller sees the directory
   /// A restore is about to write folder `id` here. It replaces a folder that the node reads at `path`.
   bool for_restore = false;
-  bool configured = false;  ///< as in FolderSettings; the directory need not exist
+  bool options_only = false;  ///< change only the given options, of a folder that the node reads
+  bool configured = false;    ///< as in FolderSettings; the directory need not exist
   bool can_ask =
       false;  ///< fail with `folder_takeover_question` instead of taking another member's folder over
 };
@@ -73,6 +74,8 @@ class FolderService {
   /// node's. Fails with kNotFound, or kConflict if several match. Without `reload`, another node's list may
   /// be cached from the last call.
   core::Task<core::Result<FoundFolder>> find(std::string selector, bool reload);
+  /// The same, or else a forgotten folder that a journal knows, preferring this node's latest.
+  core::Task<core::Result<FoundFolder>> find_past(std::string selector, bool reload);
 
   /// Starts to read a folder, or changes the options of one. Its scan has been requested.
   core::Task<core::Result<std::shared_ptr<Folder>>> add(AddRequest request);
@@ -124,7 +127,8 @@ class FolderService {
   std::vector<FolderSettings> registry_;
   std::vector<FolderSettings> unconfigured_;  ///< no longer in the configuration, and still referenced
   std::map<std::string, std::shared_ptr<Folder>> folders_;  ///< by path
-  std::optional<FoundFolder> foreign_;  ///< of the last find(), for the pages of a restore
+  std::optional<FoundFolder> foreign_;    ///< of the last find(), for the pages of a restore
+  std::optional<FoundFolder> forgotten_;  ///< likewise of find_past()
   std::unique_ptr<Restores> restores_;
   std::vector<std::string> waiting_paths_;  ///< for add_configured()
   bool stopped_ = false;

@@ -94,6 +94,10 @@ void SharedFileList::put(const std::string& path, KnownFile file, core::WallTime
     if (same_bytes || may_be_retag(*old, file))
       file.first_seen = std::max(old->arrival(), core::WallTime(std::chrono::milliseconds(1)));
     if (!continues || damage_ends) keep_version(path, *old, now);
+    if (!continues && old->suspect && !old->deleted && !is_displaced(path)) {
+      keep_version(path, *old, now);
+      versions_.back().file.suspect.reset();  // tells the journals that the good version has ended too
+    }
     if (now - old->since < kQuietTime) file.changes = old->changes + (same_bytes ? 0 : 1);
   }
   list_.put(path, std::move(file));

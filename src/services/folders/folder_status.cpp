@@ -323,7 +323,12 @@ class CoverageTally {
       const auto& on_disk = seen->second.stamp;
       const bool is_later =
           on_disk.size != entry.stamp.size || on_disk.modified_ns != entry.stamp.modified_ns;
-      if (!file.suspect && (is_later || seen->second.result == SeenFile::Result::kRetry))
+      // No retry helps such a file, and its backup still counts.
+      const bool is_denied = seen->second.reason == access_denied_reason();
+      if (is_denied)
+        name(result_.gaps,
+             {seen->second.path, file.size, {Coverage::kNotCovered, seen->second.reason}, file.song});
+      if (!file.suspect && (is_later || (!is_denied && seen->second.result == SeenFile::Result::kRetry)))
         return;  // finish() counts it
       if (!file.suspect) reason = seen->second.reason;
       seen_.erase(seen);

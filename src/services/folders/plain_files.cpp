@@ -182,6 +182,7 @@ Task<Result<std::vector<SeenFile>>> list_plain_files(ScanProgress& scan) {
       file.result = SeenFile::Result::kRefused;
     } else if (code == Errc::kForbidden) {
       list_gap(scan, file, KnownFile::Gap::kUnreadable);
+      if (is_listed) file.reason = access_denied_reason();
     } else if (code != Errc::kConflict && code != Errc::kNotFound) {  // after those, the writer causes a scan
       scan.record(file, damage.error());
     }

@@ -165,6 +165,9 @@ Task<Result<void>> forget_vanished(ScanProgress& scan) {
   std::vector<std::string> needless;
   for (const auto& [key, file] : known.files()) {
     if (!has_hold(key) && has_new_path(known, file)) needless.push_back(key);
+    // Duplicates that are no songs share one reference, which may have gone with another path.
+    const auto held = file.deleted || file.gap != KnownFile::Gap::kNone ? std::nullopt : file_on_disk(file);
+    if (held && !folder.context.referenced_songs.is_referenced(held->audio)) folder.unheld[key] = *held;
   }
   for (const std::string& key : needless) folder.list.erase(key, scan.time);
   for (const std::string& path : vanished) {

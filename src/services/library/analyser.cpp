@@ -24,6 +24,7 @@
 #include "core/blocking.hpp"
 #include "core/error.hpp"
 #include "core/log.hpp"
+#include "core/lru_cache.hpp"
 #include "core/message_ids.hpp"
 #include "core/semaphore.hpp"
 #include "core/song.hpp"
@@ -56,6 +57,8 @@ constexpr core::Backoff kAnalysisRetry{kPauseAfterFailure, std::chrono::days(1)}
 constexpr auto kCachedDurationMin = std::chrono::seconds(10);
 constexpr std::uint64_t kCachedAnalysesMin = 1000;
 constexpr std::size_t kWaitingAnalysesMax = 64;
+/// About 200 bytes each.
+constexpr std::size_t kScannedFilesMax = 20'000;
 
 bool is_conclusive(const core::Analysis& analysis) {
   return !analysis.sound.empty() || !analysis.damaged;
@@ -89,6 +92,8 @@ struct Analyser::State {
   core::Task<Outcome> compute_sound(const core::Song& song);
   core::Task<core::Result<core::DerivedFacts>> find_or_decode(const core::Song& song,
                                                               const blobs::DiskFile& file);
+  core::Task<std::optional<core::Digest>> recording_of(const core::Song& song, const blobs::DiskFile& file,
+                                                       blobs::FileVersion version);
   core::Task<std::optional<core::DerivedFacts>> cached(std::optional<core::Digest> recording);
   core::Task<Outcome> store(const core::Song& song, const core::DerivedFacts& facts);
   core::Task<void> wait_until(SteadyClock::time_point when);
@@ -99,6 +104,8 @@ struct Analyser::State {
   Parts parts;
   AnalysisCache cache{parts.cache};
   SoundStore sounds{parts.cache.parent_path()};
+  /// The recording keys that scans have found, by the hash of the file.
+  core::LruCache<core::Digest, std::pair<blobs::FileVersion, core::Digest>> scanned{kScannedFilesMax};
   std::atomic<AnalysisPeers*> peers = nullptr;
   core::Semaphore computing{1, kWaitingAnalysesMax};
   std::atomic<bool> stopping = false;
@@ -207,6 +214,19 @@ core::Task<std::optional<core::DerivedFacts>> Analyser::State::cached(std::optio
   co_return co_await core::run_on(parts.blocking, std::move(work));
 }
 
+core::Task<std::optional<core::Digest>> Analyser::State::recording_of(const core::Song& song,
+                                                                      const blobs::DiskFile& file,
+                                                                      blobs::FileVersion version) {
+  const auto known = scanned.get(song.audio);
+  scanned.erase(song.audio);
+  if (known && known->first == version) co_return known->second;
+  const std::string no_uploader;
+  const auto probe = co_await parts.media.probe(file.get(), no_uploader, core::Deadline::max());
+  if (!probe) co_return std::nullopt;
+  auto hash = [&] { return recording_key(*probe, file); };
+  co_return co_await core::run_on(parts.blocking, std::move(hash));
+}
+
 core::Task<core::Result<core::DerivedFacts>> Analyser::State::find_or_decode(const core::Song& song,
                                                                              const blobs::DiskFile& file) {
   std::optional<core::Digest> recording;
@@ -214,10 +234,7 @@ core::Task<core::Result<core::DerivedFacts>> Analyser::State::find_or_decode(con
   if (song.properties.duration > kCachedDurationMin) {
     auto look = [&] { return blobs::FileVersion::of(file); };
     version = co_await core::run_on(parts.blocking, std::move(look));
-    const std::string no_uploader;
-    const auto probe = co_await parts.media.probe(file.get(), no_uploader, core::Deadline::max());
-    auto hash = [&] { return recording_key(*probe, file); };
-    if (probe && version) recording = co_await core::run_on(parts.blocking, std::move(hash));
+    if (version) recording = co_await recording_of(song, file, *version);
   }
   auto facts = co_await cached(recording);
   if (facts) co_return std::move(*facts);
@@ -440,6 +457,12 @@ void Analyser::notify() {
     state->notified = true;
     if (state->idle) state->wakeup.cancel();
   });
+}
+
+void Analyser::note_probe(const core::Digest& audio, const blobs::ReferenceStore::OpenFile& opened,
+                          const media::Probe& probe) {
+  if (probe.properties.duration <= kCachedDurationMin) return;
+  if (const auto key = recording_key(probe, opened.file)) state_->scanned.put(audio, {opened.version, *key});
 }
 
 void Analyser::note_arrival() noexcept {

@@ -14,6 +14,7 @@
 #include "core/sound.hpp"
 #include "core/task.hpp"
 #include "services/blobs/disk_file.hpp"
+#include "services/blobs/reference_store.hpp"
 
 namespace kadenza::services::catalogue {
 class Database;
@@ -21,7 +22,8 @@ class RecordStore;
 }  // namespace kadenza::services::catalogue
 namespace kadenza::services::media {
 class MediaService;
-}
+struct Probe;
+}  // namespace kadenza::services::media
 
 namespace kadenza::services::library {
 
@@ -69,7 +71,10 @@ class Analyser {
   SoundStore& sounds();
   /// New songs are waiting.
   void notify();
-  /// A part of a song came in. Costs next to nothing.
+  /// Saves the analysis from probing this version of a file again. Blocks.
+  void note_probe(const core::Digest& audio, const blobs::ReferenceStore::OpenFile& opened,
+                  const media::Probe& probe);
+  /// A part of a song came in, or went to another node. Costs next to nothing.
   void note_arrival() noexcept;
   /// Cancels the analysis under way and answers when nothing runs any more.
   core::Task<void> stop();

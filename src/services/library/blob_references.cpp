@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "core/log.hpp"
+
 namespace kadenza::services::library {
 
 BlobReferences::Pin::Pin(BlobReferences& references, core::Digest digest)
@@ -43,12 +45,14 @@ bool BlobReferences::is_arriving(const core::Digest& audio) {
   return pins_.contains(audio) && !inherited_.contains(audio) && !records_.names_audio(audio).value_or(false);
 }
 
-core::Result<bool> BlobReferences::remove_if_unused(const core::Digest& digest) {
+void BlobReferences::remove_if_unused(const core::Digest& digest, blobs::Removal reason) {
   const std::lock_guard lock(mutex_);
-  KADENZA_TRY(const bool unused, is_orphan_locked(digest));
-  if (!unused || inherited_.contains(digest)) return false;
-  KADENZA_TRY_VOID(store_.remove(digest));
-  return true;
+  const auto remove = [&]() -> core::Result<void> {
+    KADENZA_TRY(const bool unused, is_orphan_locked(digest));
+    return unused && !inherited_.contains(digest) ? store_.remove(digest, reason) : core::Result<void>();
+  };
+  if (const auto removed = remove(); !removed)
+    core::log::warn("stored file {} stays ({}): {}", digest.text(), name_of(reason), removed.error().detail);
 }
 
 core::Result<void> BlobReferences::remove_duplicate(const core::Digest& digest) {
@@ -57,7 +61,7 @@ core::Result<void> BlobReferences::remove_duplicate(const core::Digest& digest) 
   // A cover is read only from the store, and its song cannot be copied without it.
   KADENZA_TRY(const bool cover, records_.names_cover(digest));
   if (cover) return core::fail(core::Errc::kConflict, "the file is the cover of a song");
-  return store_.remove(digest);
+  return store_.remove(digest, blobs::Removal::kDuplicate);
 }
 
 void BlobReferences::note_recorded(const core::Song& song) {

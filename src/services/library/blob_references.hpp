@@ -36,8 +36,9 @@ class BlobReferences {
   };
 
   /// Deletes a blob that the caller has just released, by taking out its record or abandoning its upload,
-  /// unless a record names it, it is pinned, or it was an orphan before. True when it was removed.
-  core::Result<bool> remove_if_unused(const core::Digest& digest);
+  /// unless a record names it, it is pinned, or it was an orphan before. Logs a failure, after which
+  /// recovery adopts or quarantines the file.
+  void remove_if_unused(const core::Digest& digest, blobs::Removal reason);
 
   /// Deletes a blob that records still name, because a library folder has the same bytes. kConflict while it
   /// is pinned or a record names it as its cover.

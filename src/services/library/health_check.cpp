@@ -52,8 +52,9 @@ struct ListedSong {
   bool is_active() const { return state == State::kActive; }
 };
 
-/// In the order of their changes, so a row that changes meanwhile comes twice.
-core::Task<core::Result<std::vector<ListedSong>>> list_catalogue(RowStore& rows) {
+/// Lists the rows that changed after the sequence number `after`, and advances it. They are in the order of
+/// their changes, so a row that changes meanwhile comes twice.
+core::Task<core::Result<std::vector<ListedSong>>> list_catalogue(RowStore& rows, std::uint64_t& after) {
   std::vector<std::uint32_t> shards(catalogue::kShards);
   std::iota(shards.begin(), shards.end(), 0U);
   KADENZA_CO_TRY(const auto head, co_await rows.head());
@@ -61,8 +62,8 @@ core::Task<core::Result<std::vector<ListedSong>>> list_catalogue(RowStore& rows)
   std::size_t expected = kHealthRowsPerPage;
   for (const auto& digest : digests) expected += digest.count;
   std::vector<ListedSong> listed;
-  listed.reserve(expected);  // growing would need the memory twice
-  for (std::uint64_t after = 0;;) {
+  if (after == 0) listed.reserve(expected);  // growing would need the memory twice
+  while (true) {
     KADENZA_CO_TRY(const auto page, co_await rows.changes(after, shards, kHealthRowsPerPage));
     for (const auto& song : page.songs) listed.emplace_back(song);
     after = page.last;
@@ -133,6 +134,22 @@ bool leads_to_copy(const ListedSong& row, std::span<const ListedSong> listed,
   return false;
 }
 
+/// A file that was given up or replaced while the nodes listed their copies is not lost.
+void ignore_superseded(std::span<ListedSong> listed, std::vector<ListedSong> changed,
+                       std::span<const NodeInventory> nodes) {
+  std::ranges::sort(changed, {}, &ListedSong::id);
+  for (ListedSong& row : listed) {
+    const auto supersedes = [&row](const ListedSong& later) {
+      return later.file != row.file || !later.is_active();
+    };
+    if (!row.is_active() ||
+        std::ranges::none_of(std::ranges::equal_range(changed, row.id, {}, &ListedSong::id), supersedes))
+      continue;
+    const auto count = count_copies(std::span(&row.fingerprint, 1), nodes);
+    if (count.readable() == 0 && !count.unreachable) row.state = ListedSong::State::kIgnored;
+  }
+}
+
 /// The names have only their ids yet.
 core::LibraryHealth health_of(std::vector<ListedSong> listed, std::span<const NodeInventory> nodes,
                               std::uint32_t replicas) {
@@ -197,9 +214,14 @@ core::Task<NodeInventory> own_inventory(SongStore& songs) {
 core::Task<core::Result<core::LibraryHealth>> check_health(RowStore& rows, std::uint32_t replicas,
                                                            ListNodes list_nodes,
                                                            boost::asio::any_io_executor blocking) {
-  KADENZA_CO_TRY(auto listed, co_await list_catalogue(rows));
+  std::uint64_t sequence = 0;
+  KADENZA_CO_TRY(auto listed, co_await list_catalogue(rows, sequence));
   auto nodes = co_await list_nodes();
-  auto count = [&] { return health_of(std::move(listed), nodes, replicas); };
+  KADENZA_CO_TRY(auto changed, co_await list_catalogue(rows, sequence));
+  auto count = [&] {
+    ignore_superseded(listed, std::move(changed), nodes);
+    return health_of(std::move(listed), nodes, replicas);
+  };
   auto health = co_await core::run_on(std::move(blocking), count);
   KADENZA_CO_TRY_VOID(co_await fill_in_names(rows, health.lost));
   KADENZA_CO_TRY_VOID(co_await fill_in_names(rows, health.unavailable));

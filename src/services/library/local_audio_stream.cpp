@@ -2,8 +2,8 @@
 #include "services/library/local_audio_stream.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
+#include <vector>
 
 #include <sys/uio.h>
 
@@ -69,7 +69,8 @@ core::Result<std::size_t> LocalAudioStream::read_chunk_part(std::span<std::uint8
   const auto wanted = static_cast<std::size_t>(
       std::min<std::uint64_t>({out.size(), left_.length, core::kChunkBytes - inside}));
   if (!marks_->test(chunk)) {
-    thread_local std::array<std::uint8_t, core::kChunkBytes> scratch;
+    // An array would take its memory in every thread of the node.
+    thread_local std::vector<std::uint8_t> scratch(core::kChunkBytes);
     KADENZA_TRY(const auto length, blobs::read_verified_chunk(blob_, chunk, record_->chunks[chunk], scratch));
     marks_->set(chunk);
     if (inside + wanted > length) return core::fail(core::Errc::kCorrupted, "the audio file is too short");

@@ -175,8 +175,10 @@ Result<void> LocalLibrary::Parts::in_time(core::Deadline deadline) const {
 
 Result<std::unique_ptr<LocalLibrary>> LocalLibrary::open(Options options) {
   if (!options.audio) options.audio = options.blocking;
-  blobs::BlobStore::Options store_options{
-      .folder = options.data / "blobs", .capacity_bytes = options.capacity, .data = options.data};
+  blobs::BlobStore::Options store_options{.folder = options.data / "blobs",
+                                          .capacity_bytes = options.capacity,
+                                          .data = options.data,
+                                          .has_attic = options.purge != nullptr};
   KADENZA_TRY(auto store, blobs::BlobStore::open(std::move(store_options)));
   KADENZA_TRY(auto referenced, blobs::ReferenceStore::open(options.data / "references.log"));
   KADENZA_TRY(auto database, DatabaseFile::open(options.data, store));
@@ -228,6 +230,10 @@ media::MediaService& LocalLibrary::media() {
 
 Analyser& LocalLibrary::analyser() {
   return parts_->analyser;
+}
+
+const blobs::BlobStore& LocalLibrary::blob_store() const {
+  return parts_->blobs;
 }
 
 LocalScrub& LocalLibrary::scrub() {
@@ -473,14 +479,7 @@ core::Task<Result<std::shared_ptr<const core::Groups>>> LocalLibrary::groups(cor
 }
 
 core::Task<Result<core::AlbumDetail>> LocalLibrary::grouped_album(core::AlbumId id, core::Deadline deadline) {
-  return available_album(id, {}, deadline);
-}
-
-core::Task<Result<core::AlbumDetail>> LocalLibrary::available_album(
-    core::AlbumId id, std::function<bool(const core::NodeId&)> is_offline, core::Deadline deadline) {
-  auto work = [this, id, is_offline = std::move(is_offline)] {
-    return parts_->catalogue.grouped_album(id, is_offline);
-  };
+  auto work = [this, id] { return parts_->catalogue.grouped_album(id); };
   co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
 }
 

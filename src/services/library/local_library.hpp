@@ -12,6 +12,10 @@
 #include "core/music_library.hpp"
 #include "rules/ingest/media_reader.hpp"
 
+namespace kadenza::services::blobs {
+class BlobStore;
+}
+
 namespace kadenza::services::documents {
 class DocumentStore;
 }
@@ -65,6 +69,8 @@ class LocalLibrary final : public core::MusicLibrary {
     std::function<bool()> are_folders_held = {};
     /// Bytes for the search index. If the library needs more, ShardIndex::assign() says what to index.
     std::uint64_t search_budget = UINT64_MAX;
+    /// Implements SongStore::purge(). Null: this node has no attic.
+    std::function<core::Task<core::Result<void>>(std::string, std::vector<core::Digest>)> purge = {};
   };
 
   /// Opens the library, rebuilding library.db if necessary (docs/operations/recovery.md), and starts
@@ -105,6 +111,8 @@ class LocalLibrary final : public core::MusicLibrary {
   /// Both live as long as the library.
   Analyser& analyser();
   LocalScrub& scrub();
+  /// For the attic. Lives as long as the library.
+  const blobs::BlobStore& blob_store() const;
 
   /// Ends the background work; calls under way must have ended before.
   core::Task<void> stop();
@@ -142,9 +150,6 @@ class LocalLibrary final : public core::MusicLibrary {
                                                               core::Deadline deadline) override;
   core::Task<core::Result<core::Page<core::Artist>>> artist_list(core::ArtistListRequest request,
                                                                  core::Deadline deadline) override;
-  /// As Catalogue::grouped_album().
-  core::Task<core::Result<core::AlbumDetail>> available_album(
-      core::AlbumId id, std::function<bool(const core::NodeId&)> is_offline, core::Deadline deadline);
   core::Task<core::Result<core::LibraryTotals>> totals(core::Deadline deadline) override;
   core::Task<core::Result<core::LookupResult>> lookup(core::LookupRequest request,
                                                       core::Deadline deadline) override;

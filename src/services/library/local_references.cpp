@@ -193,13 +193,14 @@ class LocalReferences::File final : public IncomingFile {
       // The tracks of an album share one, and storing it again would sync the disk for each.
       if (!library_.blobs.contains(*song.cover)) KADENZA_TRY_VOID(library_.blobs.put(cover->bytes));
     }
+    if (probe_ && !song.attachment) library_.analyser.note_probe(info_.digest, opened_, *probe_);
     if (ticket_) ticket_->wait();
     const bool known = library_.reference_store->contains(song.audio);
     KADENZA_TRY_VOID(library_.reference_store->add({info_.digest, info_.size, place_}));
     auto held = library_.writer.store(record, on_conflict);
     cover_pin.reset();
     if (held && held->added) return held;
-    if (song.cover) (void)library_.references.remove_if_unused(*song.cover);
+    if (song.cover) library_.references.remove_if_unused(*song.cover, blobs::Removal::kAbandoned);
     if (held && held->song.audio == song.audio) {
       library_.folder_files.announce(song.audio);
     } else if (!known) {

@@ -71,6 +71,7 @@ core::Task<Result<std::shared_ptr<const core::SongRecord>>> LocalSongStore::reco
 }
 
 core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read(core::SongId id, core::ByteRange range) {
+  library_.analyser.note_arrival();  // a backup or a restore waits for this
   auto stream = co_await library_.open(id, std::nullopt, range, core::Deadline::max());
   if (!stream) co_return std::unexpected(std::move(stream).error());
   std::vector<std::uint8_t> bytes(range.length);
@@ -407,6 +408,11 @@ std::uint64_t LocalSongStore::used_bytes() const {
 
 std::uint64_t LocalSongStore::capacity_bytes() const {
   return library_.blobs.usable_bytes();
+}
+
+core::Task<Result<void>> LocalSongStore::purge(std::string folder, std::vector<core::Digest> files) {
+  if (!library_.options.purge) co_return Result<void>();
+  co_return co_await library_.options.purge(std::move(folder), std::move(files));
 }
 
 }  // namespace kadenza::services::library

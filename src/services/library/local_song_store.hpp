@@ -46,6 +46,7 @@ class LocalSongStore final : public SongStore {
   core::Task<core::Result<std::uint64_t>> superseded() override;
   core::Task<core::Result<void>> hold_superseded() override;
   void note_alone() override;
+  core::Task<core::Result<void>> purge(std::string folder, std::vector<core::Digest> files) override;
   FileReferences* references() override;
   core::Task<core::Result<Inventory>> inventory() override;
   core::DiskStatus disk() const override;

@@ -155,6 +155,7 @@ Result<void> LocalUpload::make_durable() {
   KADENZA_TRY(const auto info, staging_.describe());
   BlobReferences::Pin pin(library_.references, info.digest);
   if (auto blob = staging_.commit(); !blob) return std::unexpected(blob.error());
+  library_.orphans.note_received(info);
   durable_.emplace(std::move(pin));
   return {};
 }
@@ -164,7 +165,7 @@ void LocalUpload::let_go() {
   if (!durable_) return;
   const auto info = staging_.describe();
   durable_.reset();
-  if (info) (void)library_.references.remove_if_unused(info->digest);
+  if (info) library_.references.remove_if_unused(info->digest, blobs::Removal::kAbandoned);
 }
 
 core::Task<Result<HeldSong>> LocalUpload::commit(core::SongRecord record, std::optional<core::Image> cover,
@@ -197,7 +198,8 @@ Result<HeldSong> LocalUpload::store(const core::SongRecord& record, const std::o
     durable_.reset();
   } else {
     let_go();
-    if (record.song.cover) (void)library_.references.remove_if_unused(*record.song.cover);
+    if (record.song.cover)
+      library_.references.remove_if_unused(*record.song.cover, blobs::Removal::kAbandoned);
   }
   return held;
 }

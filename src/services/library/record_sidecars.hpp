@@ -18,6 +18,7 @@ class RecordSidecars {
  public:
   explicit RecordSidecars(const std::filesystem::path& data, std::shared_ptr<blobs::Disk> disk = nullptr)
       : files_(data / "blobs" / "records", std::move(disk)) {}
+  explicit RecordSidecars(blobs::SidecarFolder files) : files_(std::move(files)) {}
 
   /// Empty if it is missing or corrupt. A salvaged record has no chunks.
   std::optional<core::SongRecord> read(const core::SongId& id) const;

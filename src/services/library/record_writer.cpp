@@ -11,6 +11,23 @@ namespace kadenza::services::library {
 
 using core::Result;
 
+namespace {
+
+Result<blobs::Removal> reason_of_expiry(catalogue::Transaction& transaction, const core::Digest& file) {
+  const auto query = catalogue::RowQuery::of(catalogue::RowQuery::By::kAudio, file);
+  KADENZA_TRY(const auto rows, catalogue::find_rows(transaction.connection(), query));
+  auto reason = blobs::Removal::kExpired;
+  for (const core::Song& row : rows) {
+    if (core::Hold::of(row).value_or(core::Hold()).folder.empty()) continue;
+    if (core::release_of(row).value_or(core::Release()).proof != core::Release::Proof::kSameAudio)
+      return blobs::Removal::kGivenUp;
+    reason = blobs::Removal::kOldTags;
+  }
+  return reason;
+}
+
+}  // namespace
+
 Result<HeldSong> RecordWriter::store(const core::SongRecord& record, OnConflict on_conflict) {
   HeldSong held;
   std::vector<core::Song> added;
@@ -93,15 +110,19 @@ Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& au
                                   const core::Song* version) {
   const std::lock_guard lock(sidecar_mutex_);
   std::vector<core::Digest> released;
+  auto reason = blobs::Removal::kSurplus;
   KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
     KADENZA_TRY(const auto there, parts_.records.get(transaction, id));
     if (version != nullptr && there && there->song != *version)
       return core::fail(core::Errc::kNotFound, "the record has been replaced");
+    if (version != nullptr) {
+      KADENZA_TRY(reason, reason_of_expiry(transaction, audio));
+    }
     KADENZA_TRY(released, parts_.records.remove(transaction, id, audio));
     return parts_.sidecars.remove(id);
   }));
   // After a failure or a crash here, the file is adopted and handed off again.
-  for (const auto& digest : released) (void)parts_.references.remove_if_unused(digest);
+  for (const auto& digest : released) parts_.references.remove_if_unused(digest, reason);
   return {};
 }
 

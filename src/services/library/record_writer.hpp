@@ -38,7 +38,7 @@ class RecordWriter {
   core::Result<HeldSong> store(const core::SongRecord& record, OnConflict on_conflict);
 
   /// Deletes the record, its sidecar and the blobs that only it named. kNotFound if it has other audio, or
-  /// differs from `version` where that is given.
+  /// differs from `version`, which is given for an expired record. Any other is a surplus copy.
   core::Result<void> remove(const core::SongId& id, const core::Digest& audio,
                             const core::Song* version = nullptr);
 

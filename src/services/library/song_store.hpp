@@ -199,6 +199,10 @@ class SongStore {
   virtual core::Task<core::Result<void>> hold_superseded() { co_return core::Result<void>(); }
   /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
   virtual void note_alone() {}
+  /// Tells all nodes that a person wants these files of a library folder out of the attics too.
+  virtual core::Task<core::Result<void>> purge(std::string /*folder*/, std::vector<core::Digest> /*files*/) {
+    co_return core::Result<void>();
+  }
 
   /// The files in library folders that stand for stored ones. Null if the store has no such thing.
   virtual FileReferences* references() { return nullptr; }

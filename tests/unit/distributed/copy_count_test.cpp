@@ -59,10 +59,14 @@ class CopyCounts : public ::testing::Test {
     if (as == As::kOfflineReference) add(nodes_[node].offline);
   }
 
-  core::LibraryHealth health(const std::vector<core::Song>& rows) {
+  core::LibraryHealth health(const std::vector<core::Song>& rows,
+                             const std::vector<core::Song>& meanwhile = {}) {
     sim::MemoryRowStore store("rows");
     store.take(rows);
-    const ListNodes list = [this]() -> core::Task<std::vector<NodeInventory>> { co_return nodes_; };
+    const ListNodes list = [&]() -> core::Task<std::vector<NodeInventory>> {
+      store.take(meanwhile);
+      co_return nodes_;
+    };
     boost::asio::io_context io;
     auto result = core::spawn_future(io.get_executor(), check_health(store, 3, list, io.get_executor()));
     io.run();
@@ -108,6 +112,16 @@ TEST_F(CopyCounts, NothingIsLostWhileANodeWithoutReplicasSleeps) {
   EXPECT_EQ(report.unavailable_files.count, 1U);
   EXPECT_EQ(report.nodes[2].only_here.count, 1U);
   EXPECT_EQ(report.nodes[2].files_only_here, 1U);
+}
+
+TEST_F(CopyCounts, AFileThatIsRetaggedDuringTheCountIsNotLost) {
+  auto retagged = song_with("other tags");
+  retagged.generation = 1;
+  const auto hold = folder_hold_on(song_);
+  const auto report = health({song_, hold, alternate_}, {retagged, core::with_missing(hold, true, kNow)});
+  EXPECT_EQ(report.lost.count, 0U);
+  ASSERT_EQ(report.lost_files.count, 1U);
+  EXPECT_EQ(report.lost_files.files[0].hash, alternate_.audio);
 }
 
 TEST_F(CopyCounts, AFileCountsOnceWhateverNamesIt) {

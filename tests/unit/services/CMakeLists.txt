@@ -1,10 +1,11 @@
 kadenza_test(folders_test SANITIZED
   SOURCES
     folders/backup_test.cpp folders/changes_test.cpp folders/damage_test.cpp folders/habits_test.cpp folders/holds_test.cpp folders/scan_test.cpp
+    attic/attic_test.cpp attic/follower_test.cpp
     file_lists/file_lists_test.cpp
     folder_trees/folder_trees_test.cpp
   LINK
-    kadenza_services_file_lists kadenza_services_folder_trees kadenza_services_folders kadenza_services_library)
+    kadenza_services_attic kadenza_services_file_lists kadenza_services_folder_trees kadenza_services_folders kadenza_services_library)
 kadenza_test_uses_media(folders_test)
 
 kadenza_test(library_test SANITIZED

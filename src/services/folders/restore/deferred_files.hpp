@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,14 +31,17 @@ class DeferredFiles {
     const std::scoped_lock lock(mutex_);
     keys_.reset();
   }
-  void defer_only(std::vector<std::uint64_t> keys) {
+  void defer_only(std::vector<std::uint64_t> keys, std::set<std::string> folders) {
     std::ranges::sort(keys);
     const std::scoped_lock lock(mutex_);
     keys_ = std::move(keys);
+    restored_folders_ = std::move(folders);
   }
-  bool contains(std::uint64_t key) const {
+  /// `folder`, unless empty, holds the file. The backup of a folder that is not being restored does not wait.
+  bool contains(std::uint64_t key, const std::string& folder) const {
     const std::scoped_lock lock(mutex_);
-    return !keys_ || std::ranges::binary_search(*keys_, key);
+    if (!keys_) return true;
+    return (folder.empty() || restored_folders_.contains(folder)) && std::ranges::binary_search(*keys_, key);
   }
 
   void set_own_folder(const std::string& id, bool is_read) {
@@ -54,6 +58,7 @@ class DeferredFiles {
  private:
   mutable std::mutex mutex_;
   std::vector<std::string> own_folders_;
+  std::set<std::string> restored_folders_;
   std::optional<std::vector<std::uint64_t>> keys_{std::in_place};  ///< none: every file
 };
 

@@ -132,7 +132,7 @@ Task<Result<void>> Restores::defer_repair() {
     // Until this node has the folder's holds, repair would take the earlier versions for a friend's.
     (void)co_await file_lists::visit_versions(context_.documents, id, note, context_.deadline());
   }
-  context_.deferred_files->defer_only(std::move(keys));
+  context_.deferred_files->defer_only(std::move(keys), ids);
   deferred_ = std::move(ids);
   co_return Result<void>();
 }

@@ -138,6 +138,7 @@ Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core:
   KADENZA_CO_TRY_VOID(co_await references.forget(std::move(file), audio));
   if (references.state(audio) != ReferenceState::kNone) co_return Result<void>();
   KADENZA_CO_TRY(auto rows, co_await rows_with_audio(editing, audio));
+  std::vector<Song> lost;
   for (auto& row : rows) {
     // Another node that refers to the same bytes takes over.
     if (node.cluster() != nullptr && row.source == node.cluster()->self()) {
@@ -150,6 +151,10 @@ Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core:
     const auto removed = co_await editing.songs.remove(row.id, audio);
     if (!removed && removed.error().code != Errc::kNotFound) co_return removed;
     if (row.missing || core::is_expired(row) || (row.attachment && !core::Hold::of(row))) continue;
+    lost.push_back(std::move(row));
+  }
+  // This waits for other nodes. A record without its file would look corrupt meanwhile.
+  for (auto& row : lost) {
     if (node.cluster() != nullptr) {
       co_await node.cluster()->note_copy_lost(row, deadline);
     } else {

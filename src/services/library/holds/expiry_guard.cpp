@@ -56,6 +56,7 @@ bool ends_by_command(const Overwrite& last, core::WallTime now) {
 }  // namespace
 
 Task<Result<void>> check_expendable(const Editing& editing, Song row, core::Deadline deadline) {
+  if (core::planted(core::PlantedBug::kNoExpiryGuard)) co_return Result<void>();
   const auto first = core::release_of(row);
   if (!first || (first->cause != Release::Cause::kOverwritten && !first->successor)) co_return Result<void>();
   // An empty file has no hold.

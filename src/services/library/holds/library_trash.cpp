@@ -180,9 +180,12 @@ Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& ent
                                   release.host, entry.id.text()));
 }
 
-/// Returns the bytes that this frees: none while the file is kept for another reason.
+using FilesByFolder = std::map<std::string, std::vector<core::Digest>>;
+
+/// Returns the bytes that this frees: none while the file is kept for another reason. Adds the file to
+/// `ended` if its folder no longer holds it.
 Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, core::Principal by,
-                                       core::Deadline deadline, bool force) {
+                                       core::Deadline deadline, bool force, FilesByFolder& ended) {
   KADENZA_CO_TRY(auto found, co_await find_trashed(editing, id));
   KADENZA_CO_TRY_VOID(check_may_empty(editing, found.entry, force));
   if (found.entry.release.cause == Cause::kUnlisted) {
@@ -211,6 +214,11 @@ Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, 
   KADENZA_CO_TRY(const auto after, co_await rows_with_audio(editing, found.row.audio));
   const bool is_kept =
       std::ranges::any_of(after, [](const Song& row) { return !row.missing && !core::is_expired(row); });
+  const auto& folder = found.entry.folder;
+  const auto holds_it = [&folder](const Song& row) {
+    return core::is_active_hold(row) && core::Hold::of(row)->folder == folder;
+  };
+  if (!folder.empty() && std::ranges::none_of(after, holds_it)) ended[folder].push_back(found.row.audio);
   co_return is_kept ? 0 : found.row.size;
 }
 
@@ -314,10 +322,11 @@ Task<Result<core::Trash::Emptied>> LibraryTrash::empty(std::vector<core::SongId>
   KADENZA_CO_TRY_VOID(check_admin(by));
   KADENZA_CO_TRY_VOID(check_expiry());
   Emptied emptied;
+  FilesByFolder ended;
   std::optional<core::Message> unreachable;  // every further entry would wait for the same timeout
   for (const auto& id : ids) {
     Result<std::uint64_t> bytes = core::fail(Errc::kCancelled);
-    if (!unreachable) bytes = co_await expire_now(*editing_, id, by, deadline, force);
+    if (!unreachable) bytes = co_await expire_now(*editing_, id, by, deadline, force, ended);
     if (bytes) {
       ++emptied.files;
       emptied.bytes += *bytes;
@@ -330,6 +339,10 @@ Task<Result<core::Trash::Emptied>> LibraryTrash::empty(std::vector<core::SongId>
     }
     emptied.skipped.push_back({id, unreachable.value_or(bytes.error().detail)});
   }
+  // `folder erase` acts as no user. It purges by path, which spares a duplicate that was pruned earlier.
+  if (!force || core::owner_key(by).empty()) co_return emptied;
+  for (const auto& folder : ended)
+    KADENZA_CO_TRY_VOID(co_await editing_->songs.purge(folder.first, folder.second));
   co_return emptied;
 }
 

@@ -64,13 +64,31 @@ core::Result<blobs::BlobInfo> hash_file(const blobs::DiskFile& file) {
 
 }  // namespace
 
+void Orphans::note_received(const blobs::BlobInfo& info) {
+  constexpr std::size_t kChunksWorthIt = 16;
+  if (info.chunks.size() < kChunksWorthIt) return;
+  const auto file = parts_.blobs.open_blob(info.digest);
+  if (!file) return;
+  if (const auto version = blobs::FileVersion::of(*file))
+    received_.put(info.digest, {info, *version, parts_.clock.now() + std::chrono::seconds(30)},
+                  info.chunks.size());
+}
+
+core::Result<blobs::BlobInfo> Orphans::describe(const core::Digest& digest) {
+  KADENZA_TRY(const auto file, parts_.blobs.open_blob(digest));
+  if (const auto known = received_.get(digest); known && parts_.clock.now() < known->until) {
+    KADENZA_TRY(const auto version, blobs::FileVersion::of(file));
+    if (version == known->version) return known->info;
+  }
+  return hash_file(file);
+}
+
 core::Result<bool> Orphans::adopt(core::SongRecord record) {
   const auto& song = record.song;
   const BlobReferences::Pin pin(parts_.references, song.audio);
   std::optional<BlobReferences::Pin> cover_pin;
   if (song.cover) cover_pin.emplace(parts_.references, *song.cover);
-  KADENZA_TRY(const auto file, parts_.blobs.open_blob(song.audio));
-  KADENZA_TRY(auto info, hash_file(file));
+  KADENZA_TRY(auto info, describe(song.audio));
   if (info.digest != song.audio || info.size != song.size) return false;
   record.chunks = std::move(info.chunks);
   KADENZA_TRY(const auto held, parts_.writer.store(record, OnConflict::kMerge));

@@ -33,7 +33,7 @@ constexpr std::int64_t kTimestampMax = std::int64_t{1} << 60;
 
 /// Headers may count the encoder's padding or not: about two frames.
 constexpr double kSlackSeconds = 0.12;
-/// FFmpeg 7 drops up to three FLAC frames around one corrupt spot. The analysis reports those later.
+/// Around one corrupt spot, FFmpeg seldom drops more than three FLAC frames. The analysis reports those.
 constexpr double kFlacGapSeconds = 0.35;
 
 struct CodecFormat {

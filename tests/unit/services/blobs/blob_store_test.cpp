@@ -175,10 +175,10 @@ TEST_F(BlobStoreTest, RemovedBlobsAreGoneAndFreeTheirSpace) {
   auto blobs = open_store();
   const auto digest = blobs.put(random_bytes(50'000))->digest;
   const auto open_before = blobs.open_blob(digest);
-  ASSERT_TRUE(blobs.remove(digest));
+  ASSERT_TRUE(blobs.remove(digest, Removal::kExpired));
   EXPECT_FALSE(blobs.contains(digest));
   EXPECT_EQ(blobs.open_blob(digest).error().code, core::Errc::kNotFound);
-  EXPECT_EQ(blobs.remove(digest).error().code, core::Errc::kNotFound);
+  EXPECT_EQ(blobs.remove(digest, Removal::kExpired).error().code, core::Errc::kNotFound);
   EXPECT_EQ(blobs.used_bytes(), 0u);
   char byte = 0;
   EXPECT_EQ(::pread(open_before->get(), &byte, 1, 0), 1);

@@ -49,6 +49,19 @@ TEST_F(References, ADamagedLogLosesOnlyTheDamagedEntries) {
     EXPECT_EQ(store_->contains(reference(number).digest), number % 2 == 0) << number;
 }
 
+TEST_F(References, RecheckTakesTheFailedFilesInTurn) {
+  constexpr int kLast = ReferenceStore::kRecheckedMax * 3 / 2;
+  for (int number = 1; number <= kLast; ++number) {
+    ASSERT_TRUE(store_->add(reference(number)));
+    ASSERT_FALSE(ReferenceStore::Reader(*store_, reference(number).digest).open());
+  }
+  std::ofstream(root_ / std::to_string(kLast)) << kLast;
+  store_->recheck();
+  EXPECT_EQ(store_->state(reference(kLast).digest), ReferenceState::kUnavailable);
+  store_->recheck();
+  EXPECT_EQ(store_->state(reference(kLast).digest), ReferenceState::kAvailable);
+}
+
 TEST_F(References, TheLogIsCompactedWhenMostOfItIsDead) {
   ASSERT_TRUE(store_->add(reference(0)));
   const auto one = std::filesystem::file_size(log_);

@@ -84,7 +84,7 @@ TEST_F(CapacityTest, ARewriteNeedsCapacityIfItsBlobIsDeletedMeanwhile) {
   const auto digest = blobs.put(bytes).value().digest;
   auto staging = blobs.stage(bytes.size(), digest).value();
   ASSERT_TRUE(staging.append(bytes));
-  ASSERT_TRUE(blobs.remove(digest));
+  ASSERT_TRUE(blobs.remove(digest, Removal::kExpired));
   ASSERT_TRUE(blobs.put(random_bytes(1'000, 2)));
   const auto stored = staging.commit();
   ASSERT_FALSE(stored);

@@ -175,7 +175,7 @@ struct SteppedTime final : core::Clock, core::Timers {
   bool sleeping = false;
 };
 
-TEST_F(FolderContents, OtherNodesErasuresAreReadAfterACatalogueChangeAndOtherwiseHourly) {
+TEST_F(FolderContents, OtherNodesErasuresAreReadInEveryPeriod) {
   const auto one = write_album("One", "One", 3);
   upload(one[0]);
   upload(one[1]);
@@ -215,12 +215,10 @@ TEST_F(FolderContents, OtherNodesErasuresAreReadAfterACatalogueChangeAndOtherwis
 
   pass_periods(1);
   announce(one[0]);
-  pass_periods(11);
   EXPECT_THAT(evicted, IsEmpty());
   pass_periods(1);
   EXPECT_THAT(evicted, ElementsAre(hash(one[0])));
 
-  upload(one[2]);
   pass_periods(1);
   announce(one[1]);
   pass_periods(1);

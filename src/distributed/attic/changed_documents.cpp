@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/attic/changed_documents.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "distributed/documents/copies.hpp"
+#include "distributed/documents/documents.hpp"
+#include "distributed/documents/methods.hpp"
+#include "distributed/member.hpp"
+#include "distributed/messages/song_message.hpp"
+
+namespace kadenza::distributed {
+namespace {
+
+constexpr std::chrono::seconds kVersionTimeout{5}, kChangedDocumentTimeout{60};
+
+/// Zero if no online replica has the document, or every node is a replica.
+core::Task<std::uint64_t> version_elsewhere(Member& member, const core::Clock& clock, core::DocumentId id) {
+  const auto settings = member.settings();
+  if (member.enrolled() <= settings.replicas && member.directory().self().capacity_class != 0) co_return 0;
+  auto order = placement::by_liveness(co_await member.directory().order(
+      documents::partition_of(id, settings.partition_bits), clock.now() + kVersionTimeout));
+  order.resize(std::min<std::size_t>(order.size(), settings.replicas));
+  for (const placement::Candidate& node : order) {
+    if (node.self || node.silent) continue;
+    v1::ReadDocumentRequest request;
+    request.set_id(messages::bytes_of(id));
+    request.set_state_bytes_max(1);
+    const auto reply =
+        co_await peers::call(member.peers(), node.contact, std::move(request), clock.now() + kVersionTimeout);
+    if (reply && (reply->omitted_bytes() > 0 || !reply->unsynchronised())) co_return reply->omitted_version();
+  }
+  co_return 0;
+}
+
+}  // namespace
+
+core::Task<std::optional<services::listeners::Document>> read_changed_document(
+    Member& member, const core::Clock& clock, std::string name, std::uint64_t& version, bool ask) {
+  const auto id = documents::document_id(name);
+  auto& copies = member.document_copies();
+  if (const auto held = copies.held().find(documents::key_of(id))) {
+    if (held->version.version == version) co_return std::nullopt;
+    const auto state = co_await copies.state(id);
+    if (!state || !*state) co_return std::nullopt;
+    auto document = documents::decode(**state);
+    version = documents::held_document(id, **state).version.version;
+    co_return document ? std::optional(std::move(*document)) : std::nullopt;
+  }
+  if (!ask) co_return std::nullopt;
+  const auto latest = co_await version_elsewhere(member, clock, id);
+  if (latest == 0 || latest == version) co_return std::nullopt;
+  auto seen = co_await member.documents().get_available(id, clock.now() + kChangedDocumentTimeout);
+  if (!seen || seen->copies == 0) co_return std::nullopt;
+  version = documents::held_document(id, documents::encode(seen->document)).version.version;
+  co_return std::move(seen->document);
+}
+
+}  // namespace kadenza::distributed

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/attic/rescue_command.hpp"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <expected>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include <boost/json/serialize.hpp>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "core/json_getters.hpp"
+#include "interface/attic/rescue_plan.hpp"
+#include "interface/command_line.hpp"
+#include "interface/folder/restore_command.hpp"
+#include "interface/i18n.hpp"
+#include "interface/node_socket.hpp"
+#include "interface/progress.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+/// Enough to hash on both cores of a small computer while other files wait for their fsync.
+constexpr std::size_t kRescueWorkers = 4;
+constexpr std::uint64_t kRescuePieceBytes = 1U << 20U;
+
+core::Result<void> copy_stored_file(const std::string& from, const RestoredFile& file,
+                                    const RestoreTarget& target) {
+  const core::UniqueFd input(::open(from.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  const auto unreadable = [&from] {
+    return core::fail(core::Errc::kCorrupted,
+                      trf("Cannot read {}: {}.", from, std::generic_category().message(errno)));
+  };
+  if (!input) return unreadable();
+  return target.write(file, [&](core::ByteRange range) -> core::Result<std::vector<std::uint8_t>> {
+    std::vector<std::uint8_t> piece(std::min(range.length, kRescuePieceBytes));
+    const auto count = ::pread(input.get(), piece.data(), piece.size(), static_cast<off_t>(range.offset));
+    if (count < 0) return unreadable();
+    piece.resize(static_cast<std::size_t>(count));
+    return piece;
+  });
+}
+
+/// False if it was there.
+core::Result<bool> rescue_file(const RescuePlan& plan, const RestoredFile& file,
+                               const RestoreTarget& target) {
+  KADENZA_TRY(const auto state, target.state_of(file));
+  if (state == RestoreTarget::State::kSame) return false;
+  if (state == RestoreTarget::State::kDifferent)
+    return core::fail(core::Errc::kConflict,
+                      tr("A different file has this name. Give an empty folder with --to."));
+  core::Result<void> written =
+      core::fail(core::Errc::kNotFound, tr("These disks lack it. Another node's disk may have it."));
+  if (file.size == 0) written = target.write(file, {});
+  for (auto [copy, end] = plan.copies.equal_range(file.hash); copy != end && !written; ++copy)
+    written = copy_stored_file(copy->second, file, target);
+  KADENZA_TRY_VOID(std::move(written));
+  return true;
+}
+
+class Rescue {
+ public:
+  Rescue(const RescuePlan& plan, const RestoreTarget& target, Console& console, bool json)
+      : plan_(plan), target_(target), json_(json), progress_(console, total_bytes(), 0) {}
+
+  core::Result<boost::json::object> run() {
+    for (const core::Error& error : plan_.errors) note_problem("", error);
+    std::array<std::thread, kRescueWorkers> workers;
+    for (auto& worker : workers) {
+      worker = std::thread([this] {
+        for (auto index = next_++; index < plan_.files.size(); index = next_++) write(plan_.files[index]);
+      });
+    }
+    for (auto& worker : workers) worker.join();
+    if (fatal_) return std::unexpected(*fatal_);
+    boost::json::array folders;
+    for (const auto& [name, files] : folders_) folders.push_back({{"name", name}, {"files", files}});
+    return boost::json::object{{"restored", restored_},
+                               {"bytes", bytes_},
+                               {"present", present_},
+                               {"failed", problems_.size()},
+                               {"problems", problems_},
+                               {"folders", folders},
+                               {"damaged_lines", plan_.damaged_lines}};
+  }
+
+ private:
+  std::uint64_t total_bytes() const {
+    std::uint64_t bytes = 0;
+    for (const RestoredFile& file : plan_.files) bytes += file.size;
+    return bytes;
+  }
+
+  void write(const RestoredFile& file) {
+    if (file.path.ends_with('/')) {
+      if (const auto made = target_.make_directory(file.path); !made) note_problem(file.path, made.error());
+      return;
+    }
+    const auto written = rescue_file(plan_, file, target_);
+    if (!written) return note_problem(file.path, written.error());
+    const std::scoped_lock lock(mutex_);
+    ++(*written ? restored_ : present_);
+    ++folders_[file.path.substr(0, file.path.find('/'))];
+    bytes_ += *written ? file.size : 0;
+    progress_.moved(static_cast<std::int64_t>(file.size));
+  }
+
+  void note_problem(const std::string& path, const core::Error& error) {
+    const std::scoped_lock lock(mutex_);
+    if (error.code == core::Errc::kNoSpace) {
+      fatal_ = error;
+      next_ = plan_.files.size();
+      return;
+    }
+    problems_.emplace_back(error_json(error)).as_object()["path"] = valid_utf8(path);
+    if (!json_) progress_.say(printable(path + (path.empty() ? "" : ": ") + describe(error)));
+  }
+
+  const RescuePlan& plan_;
+  const RestoreTarget& target_;
+  const bool json_;
+  std::atomic<std::size_t> next_ = 0;
+  std::mutex mutex_;  // guards all below
+  Progress progress_;
+  std::uint64_t restored_ = 0, bytes_ = 0, present_ = 0;
+  std::map<std::string, std::uint64_t> folders_;
+  boost::json::array problems_;
+  std::optional<core::Error> fatal_;
+};
+
+core::Result<boost::json::value> rescue_disks(const CommandLine& line, const RescueRequest& request,
+                                              Console& console, const StoredSongs& stored_songs) {
+  KADENZA_TRY(const auto plan, plan_rescue(request, stored_songs));
+  if (plan.files.empty() && plan.errors.empty())
+    return core::fail(core::Errc::kNotFound, request.at
+                                                 ? tr("These disks have no files of that date.")
+                                                 : tr("These disks store no files. A node's own folders are "
+                                                      "backed up on the other nodes' disks."));
+  const auto to = line.rescue->get_option("--to")->as<std::string>();
+  KADENZA_TRY(const auto target, RestoreTarget::open(to, true));
+  KADENZA_TRY_VOID(target.check_writable({to}));
+  KADENZA_TRY(auto report, Rescue(plan, target, console, line.client.json).run());
+  report["to"] = valid_utf8(to);
+  return report;
+}
+
+}  // namespace
+
+void add_rescue_command(CommandLine& line) {
+  auto* rescue = line.rescue =
+      line.app.add_subcommand("rescue", tr("Get the music off a node's disk, without a running node"));
+  rescue->add_option("DISK")
+      ->description(tr("A node's audio or data folder, which may be read-only"))
+      ->expected(1, -1)
+      ->allow_extra_args()
+      ->required();
+  rescue->add_option("--to")
+      ->description(tr("Write each backed-up folder into this directory"))
+      ->type_name(tr("FOLDER"))
+      ->required();
+  rescue->add_option("--at")
+      ->description(tr("The folders as they were at this date or time, in this machine's time zone"))
+      ->type_name(tr("DATE"));
+  rescue->add_flag("--all-versions")
+      ->description(tr("Also write every earlier version, to NODE-FOLDER.versions"));
+  rescue->footer(
+      tr("Each folder goes to NODE-FOLDER, and its deleted files to NODE-FOLDER.deleted.\nExample:\n  "
+         "kadenza rescue /mnt/disk --to ~/Rescued"));
+}
+
+ExitCode run_rescue(const CommandLine& line, Console& console, const StoredSongs& stored_songs) {
+  RescueRequest request{line.rescue->get_option("DISK")->results(), std::nullopt,
+                        line.rescue->count("--all-versions") > 0};
+  if (line.rescue->count("--at") > 0) {
+    const auto at = parse_restore_date(line.rescue->get_option("--at")->as<std::string>());
+    if (!at) return misused(console, at.error(), line.client.json);
+    request.at = *at;
+  }
+  const auto report = rescue_disks(line, request, console, stored_songs);
+  if (!report) return failed(console, report.error(), line.client.json);
+  const auto damaged = core::json_number(*report, "damaged_lines");
+  if (line.client.json) {
+    console.out << boost::json::serialize(*report) << '\n';
+  } else {
+    print_restore_report(*report, console);
+    for (const auto& folder : list_of(*report, "folders"))
+      console.out << fmt::format("  {:>7}  {}\n", core::json_number(folder, "files"),
+                                 text_of(folder, "name"));
+    if (damaged > 0)
+      console.err << trf("Damaged journal lines: {}. Look for their files in “uploads” and “unnamed”.",
+                         damaged)
+                  << '\n';
+  }
+  return core::json_number(*report, "failed") + damaged > 0 ? ExitCode::kFailed : ExitCode::kOk;
+}
+
+}  // namespace kadenza::interface

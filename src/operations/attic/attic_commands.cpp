@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/attic/attic_commands.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/await_on.hpp"
+#include "core/json_getters.hpp"
+#include "services/attic/keeper.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/folders/history/journals.hpp"
+#include "services/folders/owners.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+using services::attic::Keeper;
+using services::folders::display_path;
+using AtticAnswer = core::Task<core::Result<boost::json::value>>;
+
+AtticAnswer list_attic(Keeper& keeper) {
+  KADENZA_CO_TRY_VOID(co_await keeper.refresh());
+  KADENZA_CO_TRY(const auto store, keeper.parts().blobs.open_state());
+  boost::json::object answer{{"days", keeper.parts().lifetime_days}, {"bytes", store->attic().bytes()}};
+  auto& all = answer["folders"].emplace_array();
+  const auto journals = keeper.journals();
+  for (const auto& about : journals) {
+    KADENZA_CO_TRY(const auto used, co_await keeper.usage(about.id));
+    all.push_back({{"id", about.id},
+                   {"node", display_path(about.node)},
+                   {"path", display_path(about.root)},
+                   {"files", used.files},
+                   {"bytes", used.bytes}});
+  }
+  co_return answer;
+}
+
+AtticAnswer purge_attic(Keeper& keeper, const services::folders::Context& context,
+                        boost::json::object params) {
+  const auto id = core::json_text(params, "folder");
+  (void)co_await keeper.refresh();  // fails on a full disk, which the purge may be meant to cure
+  const auto has_left = [&](const rules::journal::About& about) {
+    return about.id == id && !about.node.empty() &&
+           services::folders::Owners(context).node_of({id, about.node, about.root, ""}) ==
+               services::library::FolderNode::kLeft;
+  };
+  Keeper::Usage freed;
+  if (!core::json_flag(params, "if_node_left") || std::ranges::any_of(keeper.journals(), has_left)) {
+    KADENZA_CO_TRY(freed, co_await keeper.usage(id, !core::json_flag(params, "dry_run")));
+  }
+  boost::json::object answer{{"files", freed.files}, {"bytes", freed.bytes}};
+  co_return answer;
+}
+
+}  // namespace
+
+void add_attic_commands(distributed::control::ControlServer& control, Keeper& keeper,
+                        const services::folders::Context& context) {
+  control.add("attic", [&](const boost::json::object&) {
+    return core::await_on(context.strand, [&] { return list_attic(keeper); });
+  });
+  control.add("attic.make_room", [&](const boost::json::object& params) {
+    return keeper.parts().on_disk(
+        [bytes = core::json_number(params, "bytes")](
+            services::blobs::StoreState& store) -> core::Result<boost::json::value> {
+          KADENZA_TRY(const auto space, store.space());
+          if (bytes <= space.available) store.make_room(bytes);
+          return boost::json::value{{"fits", bytes <= space.available}};
+        });
+  });
+  control.add("attic.purge", [&](const boost::json::object& params) {
+    return core::await_on(context.strand, [&, params] { return purge_attic(keeper, context, params); });
+  });
+}
+
+std::vector<Finding> eviction_findings(const services::folders::FolderService& service) {
+  const auto& context = service.context();
+  if (context.journals == nullptr) return {};
+  auto journals = context.journals->own();
+  const auto folders = service.select("");
+  for (const auto& folder : *folders)
+    std::ranges::move(context.journals->last_known(folder->state().settings.id),
+                      std::back_inserter(journals));
+  std::vector<Finding> all;
+  std::set<std::string> reported;
+  for (const auto& about : journals) {
+    const bool is_recent =
+        std::chrono::abs(context.clock.wall_now() - about.evicted) < rules::journal::kEvictionReportedFor;
+    if (about.albums.empty() || !is_recent || !reported.insert(about.id).second) continue;
+    all.push_back({"attic",
+                   Finding::Severity::kWarning,
+                   core::message("attic_evicted",
+                                 "For lack of space, a node has deleted its last-resort copies of music that "
+                                 "was recently pruned from {} on {}: {}. "
+                                 "Give the nodes with that backup more space.",
+                                 display_path(about.root), display_path(about.node),
+                                 display_path(fmt::to_string(fmt::join(about.albums, ", ")))),
+                   {ProblemKind::kAtticEvicted, about.id, display_path(about.root)}});
+    for (const std::string& album : about.albums) all.back().albums.add(display_path(album));
+  }
+  return all;
+}
+
+}  // namespace kadenza::operations

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "rules/journal/journal.hpp"
+
+namespace kadenza::services::attic {
+
+/// Writes one folder's journal below the `root` that each call gives. It takes 8 bytes of memory for a line.
+/// Calls block, one at a time, and are durable. Errors are kNoSpace and kInternal.
+class JournalFile {
+ public:
+  using Version = rules::journal::Version;
+
+  explicit JournalFile(std::string id) : id_(std::move(id)) {}
+
+  /// Adds the lines that it lacks.
+  core::Result<void> append(const std::filesystem::path& root, const std::vector<Version>& lines);
+  /// Lets `revise` change each version, or drop it by returning false, and drops the damaged lines. Writes
+  /// nothing if that changes nothing. `revise` may see a version twice.
+  core::Result<void> rewrite(const std::filesystem::path& root, const std::function<bool(Version&)>& revise);
+  /// Also writes README.txt.
+  static core::Result<void> describe(const std::filesystem::path& root, const rules::journal::About& about);
+
+ private:
+  const std::string id_;
+  std::optional<std::vector<std::uint64_t>>
+      written_;  ///< the lines' fingerprints, sorted; none until it is read
+};
+
+}  // namespace kadenza::services::attic

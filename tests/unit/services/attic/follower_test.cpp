@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+
+#include "services/attic/follower.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "../folders/folder_fixture.hpp"
+#include "services/file_lists/versions.hpp"
+
+namespace kadenza::services::attic {
+namespace {
+
+class JournalTidying : public folders::FolderFixture {
+ protected:
+  using Version = Follower::Version;
+
+  JournalTidying() {
+    write("One/1.mp3", folders::Tune{1, "One"}.bytes());
+    add();
+    const rules::journal::About about{must(file_lists::listed_folders(*store_, kNoDeadline)).front().id};
+    EXPECT_TRUE(JournalFile::describe(disk_.path(), about));
+    follower_.emplace(parts_, about).is_listed = true;
+    EXPECT_TRUE(await(follower_->follow(true)));
+  }
+
+  core::Task<std::optional<listeners::Document>> read_document(std::string name) {
+    const auto found = co_await store_->read(std::move(name), kNoDeadline);
+    co_return found.value().document;
+  }
+  std::map<std::string, Version> versions() const {
+    std::map<std::string, Version> all;
+    EXPECT_TRUE(rules::journal::read_versions({rules::journal::file_of(disk_.path(), follower_->about().id)},
+                                              [&all](const Version& one) { all[one.path] = one; }));
+    return all;
+  }
+  std::map<std::string, Version> tidied_with(std::vector<Version> lines) {
+    EXPECT_TRUE(await(follower_->add_guessed(std::move(lines))));
+    EXPECT_TRUE(await(follower_->revise(true)));
+    return versions();
+  }
+  Version unlisted(const std::string& path, core::WallTime until = {}) const {
+    return {path, core::sha256(path), path.size(), 0, 0, long_ago_ - std::chrono::days(1), until};
+  }
+
+  const core::WallTime long_ago_ = time_.wall_now() - 2 * file_lists::kVersionLifetime;
+  const testing::TemporaryFolder disk_;
+  blobs::BlobStore blobs_ = blobs::BlobStore::open({.folder = disk_.path(), .has_attic = true}).value();
+  const Parts parts_{.blobs = blobs_,
+                     .rows = library_->rows(),
+                     .documents = *store_,
+                     .read_changed = [this](std::string name, std::uint64_t&,
+                                            bool) { return read_document(std::move(name)); },
+                     .backs_up = {},
+                     .clock = time_,
+                     .timers = time_,
+                     .strand = io_.get_executor(),
+                     .blocking = blocking_.get_executor()};
+  std::optional<Follower> follower_;
+};
+
+TEST_F(JournalTidying, MakesTheOpenVersionsThoseOfTheList) {
+  auto wrongly_ended = versions().at("One/1.mp3");
+  wrongly_ended.until = long_ago_;
+  const auto after = tidied_with({wrongly_ended, unlisted("gone")});
+  EXPECT_TRUE(after.at("One/1.mp3").is_open());
+  EXPECT_FALSE(after.at("gone").is_open());
+}
+
+TEST_F(JournalTidying, DropsOnlyOldVersionsWithoutBytes) {
+  ASSERT_TRUE(blobs_.put(std::vector<std::uint8_t>{'s'}));
+  ASSERT_TRUE(blobs_.put(std::vector<std::uint8_t>{'a'}));
+  ASSERT_TRUE(blobs_.remove(core::sha256("a"), blobs::Removal::kGivenUp));
+  const auto after = tidied_with({unlisted("s", long_ago_), unlisted("a", long_ago_),
+                                  unlisted("old", long_ago_), unlisted("recent", time_.wall_now())});
+  EXPECT_EQ(after.size(), 4U);
+  EXPECT_FALSE(after.contains("old"));
+}
+
+TEST_F(JournalTidying, LeavesAForgottenFolderAsItWas) {
+  follower_->is_listed = false;
+  EXPECT_TRUE(tidied_with({unlisted("last")}).at("last").is_open());
+}
+
+}  // namespace
+
+}  // namespace kadenza::services::attic
