@@ -5,6 +5,7 @@
 #include "app/serve.hpp"
 #include "core/planted_bugs.hpp"
 #include "interface/run.hpp"
+#include "operations/attic/stored_songs.hpp"
 #include "operations/joining/standing.hpp"
 
 int main(int argc, char** argv) {
@@ -16,5 +17,6 @@ int main(int argc, char** argv) {
                                  {.version = KADENZA_VERSION,
                                   .serve = kadenza::app::serve,
                                   .proxy = kadenza::app::proxy,
-                                  .recover = kadenza::operations::recover});
+                                  .recover = kadenza::operations::recover,
+                                  .stored_songs = kadenza::operations::visit_stored_songs});
 }

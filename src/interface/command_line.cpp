@@ -4,41 +4,28 @@
 #include <algorithm>
 #include <thread>
 
+#include "interface/attic/attic_command.hpp"
+#include "interface/attic/rescue_command.hpp"
 #include "interface/cluster_command.hpp"
 #include "interface/doctor_command.hpp"
 #include "interface/domain_command.hpp"
 #include "interface/edit/edit_commands.hpp"
 #include "interface/folder/folder_command.hpp"
 #include "interface/health_command.hpp"
+#include "interface/help.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/commands.hpp"
 #include "interface/notify_command.hpp"
 #include "interface/replication_command.hpp"
 #include "interface/scrobble_command.hpp"
+#include "interface/setting_lists.hpp"
+#include "interface/status_command.hpp"
 #include "interface/trash/trash_command.hpp"
 #include "interface/uplink_command.hpp"
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
 namespace {
-
-void translate_labels(CLI::App& app) {
-  const auto formatter = app.get_formatter();
-  formatter->label("Usage", tr("Usage"));
-  formatter->label("OPTIONS", tr("OPTIONS"));
-  formatter->label("Positionals", tr("Arguments"));
-  formatter->label("SUBCOMMAND", tr("COMMAND"));
-  formatter->label("SUBCOMMANDS", tr("COMMANDS"));
-  formatter->label("REQUIRED", tr("(required)"));
-  formatter->label("Excludes", tr("not with"));
-  formatter->column_width(30);
-}
-
-/// A command's own help flag is made before it inherits how options are grouped.
-void group_help_flags(CLI::App& app) {
-  app.get_help_ptr()->group(tr("Options"));
-  for (CLI::App* command : app.get_subcommands({})) group_help_flags(*command);
-}
 
 /// CLI11 would print "N:UINT in [1 - 256]", "FILE:FILE" and "TEXT:{a,b}".
 void simplify_types(CLI::App& app) {
@@ -75,22 +62,17 @@ void protect_paths(std::vector<std::string>& arguments) {
 
 CommandLine::CommandLine(const std::string& version)
     : app(tr("Kadenza: a self-hosted music service with no central server."), "kadenza") {
-  translate_labels(app);
-  app.option_defaults()->group(tr("Options"));
-  app.group(tr("Commands"));  // inherited by those below it
-  app.set_help_flag("-h,--help", tr("Print this help and exit"));
+  set_up_help(app);
   app.set_version_flag("--version", "kadenza " + version, tr("Print the version and exit"));
   app.require_subcommand(1);
-  app.footer(
-      tr("Examples:\n"
-         "  kadenza serve                    start a node\n"
-         "  kadenza upload ~/Music           upload a folder\n"
-         "  kadenza search corazon           find songs\n"
-         "Settings: flags, then KADENZA_* variables, then ~/.config/kadenza/config.toml."));
   add_serve();
+  add_status_command(*this);
   add_upload();
   add_folder_command(*this);
   add_uplink_command(*this);
+  add_attic_command(*this);
+  add_rescue_command(*this);
+  add_json(*rescue);
   add_search();
   add_get();
   add_library_export();
@@ -113,7 +95,16 @@ CommandLine::CommandLine(const std::string& version)
   add_rpc();
   add_proxy();
   add_completion();
-  group_help_flags(app);
+  // Last, or commands without a footer would inherit it.
+  app.footer(tr(
+      "Examples:\n"
+      "  kadenza serve --rpc 0.0.0.0:4748 --port-mapping   start a node, and leave it running\n"
+      "  kadenza folder add ~/Music                        play and back up your music\n"
+      "  kadenza cluster invite --friend bob               keep each other's backups\n"
+      "  kadenza status                                    see whether your music is safe\n"
+      "  kadenza folder restore ~/Music/Artist/Album       get a deleted album back\n"
+      "With the Debian package, start with “sudo kadenza-setup” and “sudo kadenza-add-folder ~/Music”, and\n"
+      "run the other commands with sudo. “kadenza COMMAND --help” explains a command."));
   simplify_types(app);
 }
 
@@ -186,15 +177,15 @@ void CommandLine::add_proxy() {
 }
 
 void CommandLine::add_serve() {
-  serve = app.add_subcommand("serve", tr("Run a node"));
+  serve = app.add_subcommand("serve", tr("Run a node, which serves the player and stores backups"));
   serve->footer(
-      tr("The first node creates a cluster. Each other node needs a token for its first start:\n"
-         "kadenza cluster invite.\n"
+      tr("The first node creates a cluster. Each other node needs a token for its first start, from\n"
+         "“kadenza cluster invite”. Settings come from flags, then KADENZA_* variables, then\n"
+         "~/.config/kadenza/config.toml.\n"
          "Examples:\n"
-         "  kadenza serve --data /srv/music --capacity 500GB\n"
-         "  kadenza serve --rpc 0.0.0.0:4748 --join kadenza-join-…\n"
-         "  kadenza serve --http 0.0.0.0:4747 --https --https-name attic.local\n"
-         "  kadenza serve --standalone --http 0.0.0.0:4747 --tls-cert cert.pem --tls-key key.pem"));
+         "  kadenza serve --folder ~/Music --rpc 0.0.0.0:4748 --port-mapping\n"
+         "  kadenza serve --rpc 0.0.0.0:4748 --join kadenza-join-… --capacity 500GB\n"
+         "  kadenza serve --http 0.0.0.0:4747 --https --https-name attic.local"));
   const auto setting = [this](CLI::Option* option, const char* type) { return serve_setting(option, type); };
   setting(serve->add_option("--data", serve_.data, tr("Folder for the node's music and state")), tr("FOLDER"))
       ->default_str(default_data_folder().string());
@@ -259,7 +250,7 @@ void CommandLine::add_https_options() {
                                 tr("https, with a certificate of the cluster's own authority")),
                 nullptr);
   const auto several = [this](CLI::Option* option, const char* type) {
-    serve_setting(option, type)->take_all()->expected(1)->allow_extra_args(false)->delimiter(',');
+    serve_setting(option, type)->take_all()->expected(1)->allow_extra_args(false);
   };
   several(serve->add_option("--https-name", serve_.https_names,
                             tr("Host name for that certificate; may be repeated")),
@@ -298,6 +289,13 @@ void CommandLine::add_repair_options() {
       serve->add_option("--search-index", serve_.search_index,
                         tr("Size limit of the search index in a cluster; 0 = only this node's share")),
       tr("SIZE"))
+      ->capture_default_str();
+  serve_setting(
+      serve->add_option(
+          "--attic-days", serve_.attic_days,
+          tr("Keep the files that other nodes' folders have given up for this long, if there is room")),
+      "N")
+      ->check(CLI::Range(0U, 36500U))
       ->capture_default_str();
   serve_setting(serve->add_option("--scrub-every", serve_.scrub_every,
                                   tr("Check all stored audio for corruption once in this time")),
@@ -491,7 +489,14 @@ void CommandLine::add_cluster() {
          "  kadenza cluster invite --expires 1h\n"
          "  kadenza cluster members\n"
          "  kadenza cluster remove attic"));
-  invite = cluster->add_subcommand("invite", tr("Print a token with which one node can join"));
+  invite = cluster->add_subcommand("invite", tr("Invite a friend's node, or another machine of yours"));
+  invite->footer(
+      tr("Prints a token with which one node can join, and the command to run on its machine.\n"
+         "Run this on the host of a node that stores songs, as the user that runs the node.\n"
+         "Examples:\n"
+         "  kadenza cluster invite --friend bob\n"
+         "  kadenza cluster invite --name laptop --expires 1h\n"
+         "  kadenza cluster invite --replace attic"));
   invite->add_option("--expires", invite_options.expires, tr("How long it is valid, like 30m, 24h or 7d"))
       ->type_name(tr("TIME"))
       ->capture_default_str();
@@ -666,13 +671,9 @@ core::Result<std::optional<NetworkOptions>> CommandLine::network_options() const
   if (!serve_.advertise.empty()) {
     KADENZA_TRY(options.advertise, parse_peer_address(serve_.advertise));
   }
-  for (std::string_view list : serve_.bootstrap) {
-    while (!list.empty()) {
-      const std::string_view item = list.substr(0, list.find(','));
-      list.remove_prefix(std::min(item.size() + 1, list.size()));
-      KADENZA_TRY(ListenAddress seed, parse_peer_address(item));
-      options.bootstrap.push_back(std::move(seed));
-    }
+  for (const std::string& item : split_list(serve_.bootstrap)) {
+    KADENZA_TRY(ListenAddress seed, parse_peer_address(item));
+    options.bootstrap.push_back(std::move(seed));
   }
   if (!serve_.join.empty()) options.join = serve_.join;
   options.port_mapping = serve_.port_mapping;
@@ -715,13 +716,14 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   ServeOptions options;
   options.data = data_folder();
   options.audio = path(serve_.audio);
-  for (const std::string& text : serve_.folders) {
-    if (const auto folder = path(text)) options.folders.push_back(*folder);
-  }
+  for (const std::string& text : split_path_list(serve_.folders))
+    options.folders.push_back(middleware::expand_home(text));
   if (!serve_.scan_every.empty()) {
     KADENZA_TRY(options.scan_every, parse_duration(serve_.scan_every));
   }
-  for (const std::string& text : serve_.http) {
+  auto http = split_list(serve_.http);
+  if (http.empty()) http.emplace_back();  // refused below, since a node needs an address
+  for (const std::string& text : http) {
     KADENZA_TRY(ListenAddress address, parse_listen_address(text));
     options.http.push_back(std::move(address));
   }
@@ -738,17 +740,18 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   KADENZA_TRY(options.grace, parse_duration(serve_.grace));
   KADENZA_TRY(options.repair_rate, parse_size(serve_.repair_rate));
   KADENZA_TRY(options.scrub_every, parse_duration(serve_.scrub_every));
+  options.attic_days = serve_.attic_days;
   KADENZA_TRY(options.check_every, parse_duration(serve_.check_every));
-  options.notify = serve_.notify;
+  options.notify = split_url_list(serve_.notify);
   options.tls_certificate = path(serve_.tls_certificate);
   options.tls_key = path(serve_.tls_key);
   if (!serve_.public_url.empty()) {
     KADENZA_TRY(options.public_url, parse_public_url(serve_.public_url));
   }
   options.https = serve_.https;
-  options.https_names = serve_.https_names;
-  options.https_domains = serve_.https_domains;
-  KADENZA_TRY(options.trusted_proxies, parse_trusted_proxies(serve_.trusted_proxies));
+  options.https_names = split_list(serve_.https_names);
+  options.https_domains = split_list(serve_.https_domains);
+  KADENZA_TRY(options.trusted_proxies, parse_trusted_proxies(split_list(serve_.trusted_proxies)));
   options.insecure_http = serve_.insecure_http;
   options.require_data = serve_.require_data;
   options.log_level = log_level();

@@ -146,6 +146,7 @@ class CommandLine {
   CLI::App* authority = nullptr;
   CLI::App* rpc = nullptr;
   CLI::App* proxy = nullptr;
+  CLI::App* rescue = nullptr;
   CLI::App* completion = nullptr;
 
   ClientOptions client;
@@ -226,6 +227,7 @@ class CommandLine {
     std::string repair_rate = "20MB";
     std::string search_index = "1GB";
     std::string scrub_every = "30d";
+    unsigned attic_days = 365;
     std::string check_every = "1m";
     std::vector<std::string> notify;
     std::string public_url;

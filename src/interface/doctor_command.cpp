@@ -24,23 +24,9 @@ void print_findings(Console& console, const boost::json::array& findings) {
   }
 }
 
-ExitCode explain_stopped_node(const CommandLine& line, Console& console, const core::Error& error) {
-  boost::json::array findings;
-  for (const auto& problem : start_problems(line.data_folder()))
-    findings.push_back(core::with_message({{"check", "start"}, {"severity", "error"}}, problem));
-  if (!line.client.json) {
-    print_findings(console, findings);
-    return failed(console, error, false);
-  }
-  console.out << boost::json::object{{"error", error_json(error)}, {"findings", std::move(findings)}} << '\n';
-  return exit_code(error.code);
-}
-
 ExitCode run_doctor(const CommandLine& line, Console& console) {
   const auto answer = ask_node(line.data_folder(), "doctor", {});
-  if (!answer && answer.error().code == core::Errc::kUnavailable)
-    return explain_stopped_node(line, console, answer.error());
-  if (!answer) return failed(console, answer.error(), line.client.json);
+  if (!answer) return explain_failed_check(line, console, answer.error());
   const auto& findings = list_of(*answer, "findings");
   if (line.client.json) {
     console.out << boost::json::serialize(*answer) << '\n';
@@ -52,6 +38,19 @@ ExitCode run_doctor(const CommandLine& line, Console& console) {
 }
 
 }  // namespace
+
+ExitCode explain_failed_check(const CommandLine& line, Console& console, const core::Error& error) {
+  if (error.code != core::Errc::kUnavailable) return failed(console, error, line.client.json);
+  boost::json::array findings;
+  for (const auto& problem : start_problems(line.data_folder()))
+    findings.push_back(core::with_message({{"check", "start"}, {"severity", "error"}}, problem));
+  if (!line.client.json) {
+    print_findings(console, findings);
+    return failed(console, error, false);
+  }
+  console.out << boost::json::object{{"error", error_json(error)}, {"findings", std::move(findings)}} << '\n';
+  return exit_code(error.code);
+}
 
 void add_doctor_command(CommandLine& line) {
   CLI::App* doctor = line.app.add_subcommand("doctor", tr("Check this node and its cluster for problems"));

@@ -18,14 +18,9 @@ namespace {
 
 const char* node_condition(const boost::json::value& node) {
   const std::string status = text_of(node, "status");
-  const std::string disk = text_of(node, "disk");
   if (status == "offline") return tr("Offline");
   if (status == "outdated") return tr("Needs an upgrade");
-  if (disk == "full") return tr("Disk full");
-  if (disk == "read_only") return tr("Disk read-only");
-  if (disk == "missing") return tr("Disk missing");
-  if (disk == "not_responding") return tr("Disk not responding");
-  return tr("Online");
+  return online_node_condition(text_of(node, "disk"));
 }
 
 void print_copy_counts(Console& console, const boost::json::value& health) {
@@ -128,6 +123,14 @@ ExitCode run_health(const CommandLine& line, Console& console) {
 }
 
 }  // namespace
+
+const char* online_node_condition(std::string_view disk) {
+  if (disk == "full") return tr("Disk full");
+  if (disk == "read_only") return tr("Disk read-only");
+  if (disk == "missing") return tr("Disk missing");
+  if (disk == "not_responding") return tr("Disk not responding");
+  return tr("Online");
+}
 
 void add_health_command(CommandLine& line) {
   CLI::App* health =

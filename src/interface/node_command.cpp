@@ -91,6 +91,11 @@ ExitCode run_drain(const CommandLine& line, Console& console) {
     return exit_code(core::Errc::kNoSpace);
   }
   if (!line.client.json) print_outcome(console, *answer);
+  if (const auto kept = core::json_number(*answer, "attic_bytes"); kept > 0 && !line.client.json)
+    console.out << trf("But it also has {} of files that other nodes' folders have deleted, which were not "
+                       "handed off. If their owners may want them, keep its disk for “kadenza rescue”.",
+                       format_bytes(static_cast<double>(kept)))
+                << '\n';
   return ExitCode::kOk;
 }
 

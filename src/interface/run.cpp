@@ -110,6 +110,7 @@ int run(std::vector<std::string> arguments, Console& console, const Commands& co
   if (line.proxy->parsed()) return run_proxy(line, console, commands);
   if (line.cluster->parsed()) return static_cast<int>(run_cluster_command(line, console, commands));
   if (line.drain->parsed()) return static_cast<int>(run_drain(line, console));
+  if (line.rescue->parsed()) return static_cast<int>(run_rescue(line, console, commands.stored_songs));
   if (line.rpc->parsed()) return static_cast<int>(run_rpc(line, console));
   if (line.completion->parsed()) {
     console.out << completion_script(line.app, line.shell);

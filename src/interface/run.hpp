@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "interface/attic/rescue_command.hpp"
 #include "interface/cluster_command.hpp"
 #include "interface/console.hpp"
 #include "interface/proxy_options.hpp"
@@ -18,6 +19,7 @@ struct Commands {
   std::function<int(const ServeOptions&)> serve;  ///< runs a node; returns the exit code
   std::function<int(const ProxyOptions&)> proxy;  ///< likewise
   Recover recover;
+  StoredSongs stored_songs = {};
 };
 
 /// Parses the command line and does what it says. `arguments` are without the program's name. Returns the

@@ -13,6 +13,7 @@
 #include "core/loopback.hpp"
 #include "core/text.hpp"
 #include "interface/i18n.hpp"
+#include "interface/setting_lists.hpp"
 #include "middleware/endpoint.hpp"
 
 namespace kadenza::interface {
@@ -60,11 +61,7 @@ core::Result<void> check_notify_urls(const std::vector<std::string>& urls) {
     return core::fail(core::Errc::kInvalidArgument, trf("serve.notify takes at most {} URLs.", kUrlsMax));
   for (std::size_t i = 0; i < urls.size(); ++i) {
     const std::string& url = urls[i];
-    const auto scheme =
-        url.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
-    const bool has_scheme =
-        scheme != 0 && scheme != std::string::npos && url.substr(scheme).starts_with("://");
-    if (has_scheme && url.size() <= kUrlBytesMax &&
+    if (has_url_scheme(url) && url.size() <= kUrlBytesMax &&
         std::ranges::none_of(url, [](unsigned char c) { return c <= ' '; }))
       continue;
     return core::fail(core::Errc::kInvalidArgument,

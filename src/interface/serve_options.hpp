@@ -82,6 +82,7 @@ struct ServeOptions {
   std::chrono::seconds grace{};       ///< until a silent node's copies are made again
   std::uint64_t repair_rate = 0;      ///< bytes per second
   std::chrono::seconds scrub_every{};
+  unsigned attic_days = 0;
   std::chrono::seconds check_every{60};                  ///< between looks for problems
   std::vector<std::string> notify;                       ///< Apprise URLs; secret
   std::optional<std::filesystem::path> tls_certificate;  ///< PEM chain; set together with tls_key

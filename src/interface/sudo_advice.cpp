@@ -12,9 +12,9 @@ std::atomic<bool> sudo_is_needed = false;
 
 bool talks_to_node(std::string_view arguments) {
   constexpr auto kNodeCommands = std::to_array<std::string_view>(
-      {"account", "album",    "cluster", "doctor",  "export", "folder", "get",
-       "health",  "import",   "lookup",  "network", "node",   "notify", "playlist",
-       "rpc",     "scrobble", "search",  "song",    "trash",  "uplink", "upload"});
+      {"account",  "album",  "attic",  "cluster", "doctor", "export", "folder",   "get",
+       "health",   "import", "lookup", "network", "node",   "notify", "playlist", "rpc",
+       "scrobble", "search", "song",   "status",  "trash",  "uplink", "upload"});
   const auto word = arguments.substr(0, arguments.find_first_not_of("abcdefghijklmnopqrstuvwxyz"));
   return std::ranges::count(kNodeCommands, word) > 0;
 }

@@ -7,8 +7,22 @@
 #include <vector>
 
 #include <CLI/CLI.hpp>
+#include <fmt/format.h>
 
 namespace kadenza::interface {
+namespace {
+
+/// “folder restore” for “restore”.
+std::optional<std::string> everyday_command(const CLI::App& app, const std::string& word) {
+  for (const std::string group : {"folder", "cluster"}) {
+    for (const CLI::App* command : app.get_subcommand(group)->get_subcommands({})) {
+      if (command->get_name() == word) return fmt::format("{} {}", group, word);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> row(b.size() + 1);
@@ -33,6 +47,7 @@ std::optional<std::string> suggestion(const CLI::App& app) {
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
   }
   for (const std::string& word : app.remaining(true)) {
+    if (auto nested = command == &app ? everyday_command(app, word) : std::nullopt) return nested;
     const std::string typed = word.substr(0, word.find('='));
     const auto distance = [&](const std::string& name) { return edit_distance(name, typed); };
     const auto nearest = std::ranges::min_element(names, {}, distance);

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/uplink_command.hpp"
 
+#include <cstdint>
 #include <string>
+#include <string_view>
 
 #include <boost/json/serialize.hpp>
 
 #include "core/json_getters.hpp"
+#include "core/text.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
@@ -13,14 +16,24 @@
 namespace kadenza::interface {
 namespace {
 
+/// Bytes per second; 0 if `text` is no rate. "5mb" is none, since it could mean bits or bytes.
+std::uint64_t rate_in_bytes(std::string_view text) {
+  const bool per_second = text.ends_with("/s") || text.ends_with("ps");
+  if (per_second) text.remove_suffix(2);
+  std::string size = core::lower_ascii(text);
+  const bool in_bits = size.ends_with("bit") || size.ends_with("bits") || (per_second && text.ends_with('b'));
+  if (!in_bits) return parse_size(text).value_or(0);
+  size.resize(size.rfind('b'));
+  if (const auto prefix = size.find_first_of("kmgt"); prefix != std::string::npos)
+    size[prefix] = static_cast<char>(size[prefix] - 'a' + 'A');
+  return parse_size(size + 'B').value_or(0) / 8;
+}
+
 /// Bytes per second, or null for no limit.
 core::Result<boost::json::value> parse_uplink_rate(const std::string& given) {
   if (given == "unlimited") return boost::json::value();
   if (given == "0") return boost::json::value(0);
-  std::string text = given.substr(0, given.size() - (given.ends_with("/s") ? 2 : 0));
-  const bool in_bits = text.ends_with("bit");
-  if (in_bits) text = text.substr(0, text.size() - 3) + 'B';
-  const auto bytes = parse_size(text).value_or(0) / (in_bits ? 8 : 1);
+  const auto bytes = rate_in_bytes(core::trimmed(given));
   if (bytes > 0) return boost::json::value(bytes);
   return core::fail(
       core::Errc::kInvalidArgument,
@@ -68,10 +81,13 @@ ExitCode run_uplink(const CommandLine& line, const core::Result<boost::json::obj
   if (!uplink && uplink.error().code == core::Errc::kInvalidArgument)
     return misused(console, uplink.error(), line.client.json);
   if (!uplink) return failed(console, uplink.error(), line.client.json);
+  // So that other nodes learn of it now. If this fails, the node's next check tells them.
+  if (changes->contains("paused")) (void)ask_node(line.data_folder(), "safety.refresh", {});
   if (line.client.json) {
     console.out << boost::json::serialize(*uplink) << '\n';
   } else {
     print_uplink(console, *uplink);
+    print_warnings(*uplink, console.err);
   }
   return ExitCode::kOk;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/network_metrics.hpp"
 
+#include <algorithm>
 #include <array>
 #include <limits>
 
@@ -193,8 +194,10 @@ std::string metrics_text(const core::DiskStatus& disk, const core::LibraryHealth
     add("kadenza_health_lost_songs", "Songs of which no node has a copy.", health->lost.count);
     add("kadenza_health_unavailable_songs", "Songs without a readable copy on an online node.",
         health->unavailable.count);
-    add("kadenza_health_under_replicated_songs", "Songs with fewer copies than replicas.",
-        health->under_replicated());
+    const auto storing =
+        static_cast<std::uint32_t>(std::ranges::count_if(health->nodes, &core::NodeHealth::stores));
+    add("kadenza_health_under_replicated_songs", "Songs with fewer copies than the cluster can keep.",
+        health->with_fewer_copies(std::min(health->replicas, storing)));
   }
   return prometheus::TextSerializer().Serialize(families);
 }

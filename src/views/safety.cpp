@@ -12,6 +12,7 @@
 
 #include "core/base32.hpp"
 #include "core/json_getters.hpp"
+#include "core/json_input.hpp"
 #include "views/answer.hpp"
 #include "views/folder_source.hpp"
 #include "views/problem.hpp"
@@ -21,6 +22,7 @@ namespace {
 
 /// Enough for kChangedFilesMax paths of 600 bytes.
 constexpr std::size_t kAcceptBodyBytesMax = 1U << 20U;
+constexpr std::size_t kControlsBodyBytesMax = 1024;
 
 Response safety_response(core::Result<std::string> json) {
   if (!json) return problem(json.error());
@@ -87,6 +89,39 @@ core::Task<Response> post_folder_accept(Environment& environment, Request& reque
   co_return safety_response(co_await accept_changes(environment, request));
 }
 
+core::Task<Response> folder_controls(Environment& environment, Request& request, FolderActions actions) {
+  if (environment.folders == nullptr) co_return no_safety_source();
+  std::string id(request.argument);
+  co_return safety_response(
+      co_await environment.folders->controls(std::move(id), actions, *request.principal));
+}
+
+core::Task<Response> get_folder_controls(Environment& environment, Request& request) {
+  return folder_controls(environment, request, {});
+}
+
+core::Task<Response> post_folder_verify(Environment& environment, Request& request) {
+  return folder_controls(environment, request, {.verify = true});
+}
+
+core::Task<core::Result<FolderActions>> read_folder_actions(Environment& environment, Request& request) {
+  KADENZA_CO_TRY_VOID(environment.check_writable());
+  KADENZA_CO_TRY(const auto body, co_await read_json(request.body, kControlsBodyBytesMax));
+  core::JsonInput input;
+  const FolderActions actions{input.flag(body, "browsable"), input.flag(body, "paused")};
+  KADENZA_CO_TRY_VOID(core::Result<void>(input.result()));
+  if (!actions.empty()) co_return actions;
+  co_return core::fail(
+      core::Errc::kInvalidArgument,
+      core::message("folder_controls_empty", "Set “browsable” or “paused” to true or false."));
+}
+
+core::Task<Response> patch_folder_controls(Environment& environment, Request& request) {
+  const auto actions = co_await read_folder_actions(environment, request);
+  if (!actions) co_return problem(actions.error());
+  co_return co_await folder_controls(environment, request, *actions);
+}
+
 }  // namespace
 
 std::vector<Route> safety_routes() {
@@ -98,6 +133,9 @@ std::vector<Route> safety_routes() {
       {verb::get, "/api/v1/safety", kAdmin, get_safety, {}},
       {verb::get, "/api/v1/folders/{id}/changes", kAdmin, get_folder_changes, {}},
       {verb::post, "/api/v1/folders/{id}/accept", kAdmin, post_folder_accept, {}},
+      {verb::get, "/api/v1/folders/{id}/controls", kAdmin, get_folder_controls, {}},
+      {verb::patch, "/api/v1/folders/{id}/controls", kAdmin, patch_folder_controls, {}},
+      {verb::post, "/api/v1/folders/{id}/verify", kAdmin, post_folder_verify, {}},
   };
 }
 

@@ -2,9 +2,9 @@
 #include "views/transport.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -39,7 +39,8 @@ constexpr int kUnsentBytesMax = 256 * 1024;
 
 /// Shared by all connections of a thread: never kept across a wait.
 std::span<std::uint8_t> scratch() {
-  static thread_local std::array<std::uint8_t, kTlsReadAhead> buffer;
+  // An array would take its memory in every thread of the node.
+  static thread_local std::vector<std::uint8_t> buffer(kTlsReadAhead);
   return buffer;
 }
 

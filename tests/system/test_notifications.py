@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 from cluster import base32
-from inbox import Inbox
+from inbox import DISCORD, PUSHOVER, Inbox
 from kadenza import wait_until
 from retention.world import control, wait_for_none
 from test_folder_backup import status, wait_backed_up
@@ -122,6 +122,27 @@ def test_a_lost_song_is_told_at_once(new_node, next_tune, inbox, standalone):
     told = len(banner(node))
     node.stored(tune)
     assert_over(node, inbox, told)
+
+
+def test_files_deleted_before_their_backup_neither_alarm_the_friend_nor_hide_a_loss(pair, next_tune):
+    def lost(node):
+        return [kinds([one]) for one in control(node, "doctor")["findings"] if one.get("message_id") == "songs_lost"]
+
+    ana, bob = pair
+    upload = ana.stored(next_tune())
+    wait_until(lambda: bob.holds(upload) and ana.holds(upload), "it is copied")
+    assert ana.cli("uplink", "pause", "--data", ana.data).returncode == 0
+    files = album("Tides", 0, extension="flac") | {"Tides/rip.log": b"log"}
+    for path, content in files.items():
+        ana.disk.write(path, content)
+    wait_for_none(ana.disk.scan, "a scan")
+    for path in (next(iter(files)), "Tides/rip.log"):
+        (ana.disk.root / path).unlink()
+    wait_for_none(ana.disk.scan, "a scan")
+    wait_until(lambda: lost(ana) == lost(bob) == [[]], "both only show it", 90)
+    for blob in [node.blobs()[upload["audio_hash"]] for node in pair]:
+        blob.unlink()
+    wait_until(lambda: lost(ana) == [["files_lost"]], "the upload is lost", 90)
 
 
 def test_a_failed_disk_is_told_at_once_in_the_nodes_language(new_node, new_disk, inbox):
@@ -333,6 +354,42 @@ def test_a_failed_send_is_retried_and_repeats_nothing_elsewhere(new_node, new_di
         assert other.next()[0] == inbox.next()[0]
         assert not inbox.unread() and not other.unread()
     assert "SECRET" not in node.log() + node.get("/safety").text + (node.data / "problems.json").read_text()
+
+
+def test_a_large_alert_fits_each_service(world, inbox, tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", inbox.redirect(tmp_path))
+    urls = [inbox.url, DISCORD, "https://discord.com/api/webhooks/1234/token", PUSHOVER]
+    node = world.join(*OFTEN, *(f"--notify={url}" for url in urls))
+    for number in range(8):
+        music = tmp_path / "disk" / f"Фонотека {number}"
+        music.mkdir(parents=True)
+        node.cli_json("folder", "add", music, "--data", node.data)
+    world.stop(node)
+    shutil.rmtree(tmp_path / "disk")
+    world.start(node)
+    wait_until(lambda: kinds(control(node, "doctor")["findings"]).count("folder_offline") == 8, "all are offline")
+    wait_noticed(node, "folder_offline")
+    pass_hours(world, 25)
+    wait_until(lambda: len(inbox.messages) + inbox.refused >= len(urls), "each URL is tried", 120)
+    assert inbox.refused == 0
+    alerts = ["".join(inbox.next()).encode() for _ in urls]
+    assert len(alerts[0].decode()) > 2000 and all("Фонотека" in alert.decode() for alert in alerts)
+    node.cli_json("notify", "test", "--data", node.data)
+    assert all(len("".join(inbox.next())) >= len(alert) for alert in alerts)
+
+
+def test_notify_test_fails_where_a_long_alert_would(new_node, inbox):
+    node, inbox.length_max = new_node("--notify", inbox.url), 3000
+    assert "400" in node.cli_json("notify", "test", "--data", node.data, expect=1)["results"][0]["error"]["detail"]
+
+
+def test_a_variable_lists_several_urls_which_may_contain_links(new_node, inbox):
+    ntfy = f"ntfy://{inbox.address}/topic?click=https://music.example/admin&mode=private&tags=cd,warning"
+    node = new_node(command_prefix=["env", f"KADENZA_NOTIFY={inbox.url},{ntfy}"])
+    node.cli_json("notify", "test", "--data", node.data)
+    assert [text.endswith("End of the test.") for _, text in inbox.messages] == [True, True]
+    assert inbox.last_headers["X-Click"] == "https://music.example/admin"
+    assert inbox.last_headers["X-Tags"] == "cd,warning"
 
 
 def test_notify_test_explains_each_failure(new_node, inbox, tmp_path):

@@ -11,6 +11,7 @@
 
 #include "core/plausible_time.hpp"
 #include "distributed/cluster/settings.hpp"
+#include "operations/problems/kinds.hpp"
 
 namespace kadenza::operations {
 namespace {
@@ -263,13 +264,19 @@ bool only_laptops_are_offline(const core::LibraryHealth& health) {
                               [&](const core::NodeHealth& node) { return node.stores && is_down(node); });
 }
 
-/// Deleting a file that has no backup, as on a lone node, is ordinary. Its folder tells if there are many.
 void mark_as_lost(Finding& finding, std::uint64_t count, const NodeFacts& facts) {
   finding.amount = count;
   finding.command = "health";
-  if (facts.health->lost.count + facts.health->lost_files.count > facts.folders.deleted_without_copy) return;
-  finding.topic.kind = ProblemKind::kOther;
-  finding.is_told = false;
+  // A busy scan takes seconds to replace a file's version. A file that was deleted while a node was offline
+  // is marked as missing up to a minute after that node's return.
+  finding.delay = std::chrono::seconds(facts.folders.deleted_without_copy > 0 ? 120 : 10);
+}
+
+AffectedAlbums albums_of_songs(const core::SongSet& songs) {
+  AffectedAlbums albums;
+  albums.partial = songs.count > songs.names.size();
+  for (const auto& song : songs.names) albums.add(song.album.empty() ? song.title : song.album);
+  return albums;
 }
 
 void check_missing_songs(const NodeFacts& facts, Check& check) {
@@ -294,6 +301,13 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
                       facts.health->lost.count),
         {ProblemKind::kFilesLost, "songs"});
     mark_as_lost(lost, facts.health->lost.count, facts);
+    // That is ordinary, as on a lone node. Their folder tells if there are many.
+    if (facts.lost_songs_were_deleted) {
+      lost.topic.kind = ProblemKind::kOther;
+      lost.is_told = false;
+    }
+    lost.albums = albums_of_songs(facts.health->lost);
+    for (const auto& song : facts.health->lost.names) lost.files.insert(std::hash<core::SongId>()(song.id));
   }
   if (facts.health->unavailable.count > 0 && !has_outdated_node(*facts.health)) {
     Finding& unavailable = check.error(
@@ -320,6 +334,7 @@ void check_held_files(const NodeFacts& facts, Check& check) {
                       health.lost_files.count),
         {ProblemKind::kFilesLost, "files"});
     mark_as_lost(lost, health.lost_files.count, facts);
+    for (const auto& file : health.lost_files.files) lost.files.insert(std::hash<core::Digest>()(file.hash));
   }
   if (health.unavailable_files.count > 0) {
     check.warn(core::message("held_files_unavailable",
@@ -377,6 +392,7 @@ void check_replication(const NodeFacts& facts, Check check) {
                       "delete them from the trash.",
                       network.repair.rotten - network.repair.healed),
         {ProblemKind::kFilesDamaged, "stored", facts.audio_folder.string()});
+    corrupt.remedy = kind_remedy(ProblemKind::kCopiesCorrupt);
     corrupt.delay = std::chrono::hours(1);  // repair mostly needs seconds
   }
   // On a lone node a corrupt copy is a lost song, which is told as such.

@@ -55,6 +55,8 @@ struct NodeFacts {
   std::string node;  ///< its name
   std::vector<DiskFacts> disks;
   std::filesystem::path audio_folder;
+  /// Each lost song's file was deleted from its folder before it had a backup.
+  bool lost_songs_were_deleted = false;
   core::DiskState audio_disk = core::DiskState::kWorking;
   std::optional<std::filesystem::path> read_only_data;  ///< the data folder, if the audio is elsewhere
   core::Result<core::LibraryHealth> health;

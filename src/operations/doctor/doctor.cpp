@@ -17,6 +17,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "distributed/cluster/operators.hpp"
 #include "distributed/enrolment/standing.hpp"
@@ -24,6 +25,7 @@
 #include "operations/health/member_probe.hpp"
 #include "operations/storage/data_folder.hpp"
 #include "services/accounts/account_book.hpp"
+#include "services/library/row_store.hpp"
 #include "services/library/scrub/local_scrub.hpp"
 #include "services/library/song_store.hpp"
 #include "services/media/media_service.hpp"
@@ -38,6 +40,23 @@ std::optional<core::WallTime> expiry_of(const std::filesystem::path& chain) {
   const auto certificates =
       distributed::identity::certificates_from_pem(std::string(std::istreambuf_iterator<char>(file), {}));
   return certificates ? std::optional(certificates->front().not_after()) : std::nullopt;
+}
+
+/// A song is also marked as missing when its folder is removed. Only that folder's node can tell the two
+/// apart.
+core::Task<bool> were_lost_songs_deleted(services::library::RowStore& store, const NodeFacts& facts) {
+  if (!facts.health || facts.health->lost.names.empty()) co_return false;
+  std::vector<core::SongId> ids;
+  for (const auto& song : facts.health->lost.names) ids.push_back(song.id);
+  const auto rows = co_await store.rows(std::move(ids));
+  if (!rows) co_return false;
+  std::uint64_t own = 0;
+  for (const core::Song& row : *rows) {
+    if (!row.missing) co_return false;
+    const auto source = core::as_stored(row).source;
+    if (!source || !facts.cluster || source == facts.cluster->network.self) ++own;
+  }
+  co_return own <= facts.folders.deleted_without_copy;
 }
 
 }  // namespace
@@ -84,6 +103,7 @@ core::Task<NodeFacts> Doctor::gather() {
   } else {
     co_await gather_health(facts);
   }
+  facts.lost_songs_were_deleted = co_await were_lost_songs_deleted(parts_.library.rows(), facts);
   if (parts_.domain != nullptr) facts.domain = co_await parts_.domain->findings();
   facts.now = parts_.clock.wall_now();
   facts.node = parts_.node;

@@ -8,9 +8,12 @@
 
 #include <fmt/format.h>
 
+#include "operations/attic/attic_commands.hpp"
 #include "operations/folders/folder_summaries.hpp"
 #include "operations/folders/restore_commands.hpp"
 #include "operations/folders/uplink_verdict.hpp"
+#include "services/folders/history/journals.hpp"
+#include "services/folders/history/past.hpp"
 #include "services/folders/restore/restores.hpp"
 
 namespace kadenza::operations {
@@ -28,6 +31,12 @@ constexpr int kGaugesShare = 100;
 constexpr auto kWaitingTimeMax = std::chrono::days(2);
 /// For a backup that can continue after a pause or a holiday.
 constexpr auto kResumingTime = std::chrono::minutes(5);
+
+std::optional<core::WallTime> restorable_since(services::folders::FolderService& service,
+                                               const std::string& id) {
+  auto* journals = service.context().journals;
+  return journals != nullptr ? services::folders::restorable_since(journals->last_known(id)) : std::nullopt;
+}
 
 /// Makes a backup stuck that has not advanced for days, although nothing seems to be in its way now.
 void judge_waiting(ExaminedFolder& folder, core::WallTime since, core::WallTime now, bool may_send) {
@@ -85,6 +94,8 @@ core::Task<ExaminedFolder> BackupMonitor::examine(std::shared_ptr<services::fold
                 options_.uplink == nullptr || !options_.uplink->state().is_stopped());
   if (const auto& failure = tests_.record(id).failure; !failure.empty())
     examined.verdict.causes.push_back({"restore_test", failed_restore_test(id, failure)});
+  if (tests_.record(id).complete_through != core::WallTime())
+    examined.restorable_since = restorable_since(service_, id);
   note_gauges(examined, began);
   co_return examined;
 }
@@ -125,6 +136,7 @@ core::Task<FolderFacts> BackupMonitor::check() {
   const auto selected = service_.select("");
   FolderFacts facts;
   facts.findings = inherited_findings(service_);
+  std::ranges::move(eviction_findings(service_), std::back_inserter(facts.findings));
   const auto restores = service_.restores().all();
   for (const auto& restore : restores) {
     if (restore.second.phase != services::folders::Restore::Phase::kInherited) continue;
@@ -174,9 +186,15 @@ void BackupMonitor::publish(const ExaminedFolder& folder) {
   background_.spawn(std::move(write));
 }
 
+std::optional<bool> BackupMonitor::is_paused() const {
+  if (options_.uplink == nullptr) return std::nullopt;
+  return options_.uplink->state().policy.paused_since.has_value();
+}
+
 std::string BackupMonitor::signs() {
   std::string signs;
-  if (options_.uplink != nullptr && options_.uplink->state().policy.paused_since) signs += "paused\n";
+  if (is_paused().value_or(false)) signs += "paused\n";
+  for (const Finding& finding : eviction_findings(service_)) signs += finding.topic.key + '\n';
   for (const auto& [id, restore] : service_.restores().all())
     signs += fmt::format("{} {} {}\n", id, static_cast<int>(restore.phase), restore.unwritten);
   const auto selected = service_.select("");
@@ -184,6 +202,8 @@ std::string BackupMonitor::signs() {
     const auto progress = folder->progress();
     const std::string& id = progress.settings.id;
     const BackupRecord& record = tests_.record(id);
+    signs +=
+        std::to_string(restorable_since(service_, id).value_or(core::WallTime()).time_since_epoch().count());
     // Other new files are no reason to count the whole folder, unless they may be somebody's fix.
     const auto changes = monitored_[id].has_file_problems ? progress.changing_scans : 0;
     signs +=

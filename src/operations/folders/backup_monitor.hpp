@@ -48,6 +48,8 @@ class BackupMonitor {
   /// The node no longer reads the folder.
   void forget(const std::string& id);
 
+  /// Whether the node's uplink is. None on a standalone node.
+  std::optional<bool> is_paused() const;
   RestoreTests& restore_tests() { return tests_; }
 
  private:

@@ -9,17 +9,46 @@
 
 #include "core/plausible_time.hpp"
 #include "core/shell_word.hpp"
+#include "rules/ingest/text.hpp"
+#include "services/folders/backup_rules.hpp"
+#include "services/folders/file_reader.hpp"
 
 namespace kadenza::operations {
 namespace {
 
 using services::folders::Verdict;
 
-core::Message without_backup() {
-  return core::message(
+/// The usual remedy would write to the disk.
+void mark_without_backup(Finding& finding) {
+  finding.command.clear();
+  finding.remedy = finding.risk = core::message(
       "risk_no_earlier_versions",
       "Some or all of these files have no backup. If you did not do this, write nothing more to "
       "this disk until you have looked for a snapshot or tried to recover them.");
+}
+
+/// A file in the folder's root stands for itself.
+AffectedAlbums albums_of_files(const services::folders::FolderCoverage::Named& named) {
+  AffectedAlbums albums;
+  albums.partial = named.count > named.files.size();
+  for (const auto& file : named.files) {
+    const auto album = services::folders::album_directory(rules::ingest::folder_of(file.path));
+    albums.add(services::folders::display_path(album.empty() ? file.path : album));
+  }
+  return albums;
+}
+
+/// Never advises giving anything up: the detail does, with what it costs.
+core::Message stuck_backup_remedy(const Verdict::Cause& cause) {
+  if (cause.kind == "nodes_offline")
+    return core::message("remedy_start_nodes", "Start the offline nodes and check their disks.");
+  if (cause.kind == "no_space")
+    return core::message("remedy_backup_space",
+                         "The other nodes are full: give them more space, or add a node.");
+  if (cause.kind == "stalled")
+    return core::message("remedy_stalled",
+                         "Keep this node and another one switched on during the sending hours.");
+  return cause.detail;
 }
 
 class FolderFindings {
@@ -41,7 +70,8 @@ class FolderFindings {
     if (cause.kind == "damaged") {
       set(kFilesDamaged, "folder repair " + core::shell_word(path_));
       finding.amount = folder_.coverage->suspect.count;
-      if (!folder_.coverage->backup_possible) finding.risk = without_backup();
+      finding.albums = albums_of_files(folder_.coverage->suspect);
+      if (!folder_.coverage->backup_possible) mark_without_backup(finding);
     } else if (cause.kind == "restore_test") {
       set(kRestoreTestFailed, "folder verify " + id_);
     } else if (cause.kind == "offline") {
@@ -50,8 +80,9 @@ class FolderFindings {
       set(kBackupStuck, "", "/scan");
       if (folder_.coverage && folder_.coverage->events.taken_over) finding.delay = core::Duration();
     } else if (cause.kind == "unreadable") {
-      set(kFilesUnreadable, "folder status --files " + id_,
-          cause.detail.id() == "folder_backup_gaps" ? "" : "/directories");
+      const bool are_files = cause.detail.id() == "folder_backup_gaps";
+      set(kFilesUnreadable, "folder status --files " + id_, are_files ? "" : "/directories");
+      if (are_files) finding.albums = albums_of_files(folder_.coverage->gaps);
     } else if (cause.kind == "paused") {
       set(kBackupPaused, "uplink resume");
     } else if (cause.kind == "restoring") {
@@ -61,6 +92,7 @@ class FolderFindings {
       set(kOther, "");  // a lone node by choice
     } else {
       set(kBackupStuck, "");
+      finding.remedy = stuck_backup_remedy(cause);
       time_stuck_backup(cause, finding);
     }
     return finding;
@@ -71,17 +103,20 @@ class FolderFindings {
     if (notice.kind == "changed") {
       finding.topic = topic(ProblemKind::kAudioChanged);
       finding.amount = folder_.coverage->altered.count;
-      if (folder_.coverage->original_bytes == 0) finding.risk = without_backup();
+      finding.albums = albums_of_files(folder_.coverage->altered);
+      if (folder_.coverage->original_bytes == 0) mark_without_backup(finding);
     } else if (notice.kind == "vanished") {
       const auto& vanished = folder_.coverage->vanished;
       finding.topic = topic(ProblemKind::kFilesVanished);
       finding.amount = vanished.files;
-      if (vanished.without_backup > 0) finding.risk = without_backup();
+      for (const auto& album : vanished.albums) finding.albums.add(services::folders::display_path(album));
+      if (vanished.without_backup > 0) mark_without_backup(finding);
       if (vanished.without_backup < vanished.files && !vanished.by_album)
         finding.command = "folder restore " + place_argument(folder_.progress.settings, vanished.directory);
     } else if (notice.kind == "tags_removed") {
       finding.topic = topic(ProblemKind::kTagsRemoved);
       finding.amount = folder_.coverage->stripped.count;
+      finding.albums = albums_of_files(folder_.coverage->stripped);
     } else if (notice.kind == "forgotten") {
       finding.topic = topic(ProblemKind::kFolderForgotten);
     } else if (notice.kind == "no_notifications") {

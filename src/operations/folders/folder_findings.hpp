@@ -14,7 +14,8 @@ struct ExaminedFolder {
   services::folders::FolderProgress progress;
   core::Result<services::folders::FolderCoverage> coverage;
   services::folders::Verdict verdict;
-  std::optional<core::WallTime> overdue_since = {};  ///< from then on, uncopied files have waited too long
+  std::optional<core::WallTime> overdue_since = {};     ///< from then on, uncopied files have waited too long
+  std::optional<core::WallTime> restorable_since = {};  ///< the earliest time that `restore --at` reaches
 };
 
 /// What came before it.

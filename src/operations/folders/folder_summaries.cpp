@@ -40,6 +40,7 @@ boost::json::object folder_summary(const ExaminedFolder& folder, const BackupRec
   summary["restore_test"] = record.test_json();
   const auto nodes = static_cast<std::ptrdiff_t>(std::min(record.nodes.size(), kSummaryNodesMax));
   summary["backed_up_on"] = boost::json::array(record.nodes.begin(), record.nodes.begin() + nodes);
+  if (folder.restorable_since) summary["restorable_since"] = views::rfc3339(*folder.restorable_since);
   if (!folder.coverage) return summary;
   const auto& coverage = *folder.coverage;
   std::uint64_t files = 0;
@@ -60,6 +61,9 @@ bool summaries_differ(boost::json::object a, boost::json::object b) {
   for (auto* summary : {&a, &b}) {
     const auto percent = 1 + core::json_number(*summary, "bytes") / 100;
     (*summary)["bytes_left"] = (core::json_number(*summary, "bytes_left") + percent - 1) / percent;
+    // It may move with the clock, so only its day counts.
+    const auto since = core::json_text(*summary, "restorable_since");
+    (*summary)["restorable_since"] = since.substr(0, since.find('T'));
     summary->erase("seconds_left");
     summary->erase("updated");
   }

@@ -20,10 +20,12 @@
 #include "core/json_getters.hpp"
 #include "core/json_input.hpp"
 #include "core/message_json.hpp"
+#include "core/shell_word.hpp"
 #include "core/song_editor.hpp"
 #include "operations/folders/folder_changes.hpp"
 #include "operations/folders/path_json.hpp"
 #include "operations/folders/restore_commands.hpp"
+#include "services/file_lists/options.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/owners.hpp"
 #include "services/folders/previews.hpp"
@@ -45,6 +47,12 @@ std::string folder_param(const boost::json::object& params) {
 core::Result<std::string> path_param(const boost::json::object& params, std::string_view name) {
   if (auto path = path_from_base32(core::json_text(params, name))) return std::move(*path);
   return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
+}
+
+core::Task<bool> is_removed_folder(const folders::Context& context, std::string id) {
+  const auto index = co_await context.documents.read(services::file_lists::index_name(id),
+                                                     context.clock.now() + std::chrono::seconds(2));
+  co_return index&& core::json_flag(services::file_lists::options_in(index->document), "removed");
 }
 
 boost::json::array messages_json(const std::vector<core::Message>& messages) {
@@ -135,6 +143,13 @@ boost::json::object restore_test_json(const std::string& id,
   return json;
 }
 
+core::Task<core::Result<folders::FoundFolder>> find_for_restore(folders::FolderService& service,
+                                                                const boost::json::object& params,
+                                                                bool reload) {
+  return params.contains("at") ? service.find_past(folder_param(params), reload)
+                               : service.find(folder_param(params), reload);
+}
+
 boost::json::object backup_file_json(const folders::BackupFile& entry) {
   boost::json::object file{{"path_base32", path_in_base32(entry.path)},
                            {"size", entry.stored.size},
@@ -180,6 +195,7 @@ LibraryFolders::LibraryFolders(std::unique_ptr<folders::FolderService> service,
       trees_(tree_parts(service_->context())) {}
 
 void LibraryFolders::add_commands(distributed::control::ControlServer& control) {
+  control_ = &control;
   const std::array<std::pair<const char*, Method>, 15> methods{{{"add", &LibraryFolders::add},
                                                                 {"list", &LibraryFolders::list},
                                                                 {"progress", &LibraryFolders::progress},
@@ -300,6 +316,8 @@ core::Task<boost::json::array> LibraryFolders::cards() {
     const auto add = [&](const services::file_lists::ListedFolder& folder, bool is_local) {
       auto card = listed_json(folder);
       card["local"] = is_local;
+      card["restore_command"] =
+          (is_local ? host_ : HostCommand()).with("folder restore " + core::shell_word(folder.id));
       for (const auto& field : summaries[folder.id]) card[field.key()] = field.value();
       all.emplace_back(std::move(card));
     };
@@ -308,8 +326,13 @@ core::Task<boost::json::array> LibraryFolders::cards() {
       const auto& settings = folder->state().settings;
       add({settings.id, service_->context().node, settings.path, settings.owner}, true);
     }
-    for (const auto& folder : others.value_or(std::vector<services::file_lists::ListedFolder>()))
+    if (!others) co_return all;
+    for (const auto& folder : *others) {
       add(folder, false);
+      if (!summaries[folder.id].empty()) continue;
+      const bool removed = co_await is_removed_folder(service_->context(), folder.id);
+      if (removed) all.back().as_object()["removed"] = true;
+    }
     co_return all;
   };
   co_return co_await core::await_on(service_->context().strand, std::move(collect));
@@ -327,6 +350,13 @@ core::Result<std::shared_ptr<folders::Folder>> LibraryFolders::own_folder(const 
 bool LibraryFolders::is_owner(const core::Principal& user, const folders::Folder& folder) const {
   const auto owner = folders::folder_owner(service_->context(), folder.progress().settings.owner);
   return owner && owner->key() == user.key();
+}
+
+bool LibraryFolders::may_manage(const core::Principal& user, const folders::Folder& folder) const {
+  const auto owner = folders::folder_owner(service_->context(), folder.progress().settings.owner);
+  // Only admins reach the safety page, so they act for any other owner.
+  if (!owner || owner->role != core::Role::kAdmin) return user.role == core::Role::kAdmin;
+  return owner->key() == user.key();
 }
 
 core::Task<core::Result<std::string>> LibraryFolders::changes(std::string id, core::Principal by) {
@@ -362,6 +392,54 @@ core::Task<core::Result<std::uint64_t>> LibraryFolders::accept_changed(std::stri
     co_return plan.paths.size();
   };
   co_return co_await core::await_on(service_->context().strand, std::move(accept));
+}
+
+core::Task<core::Result<std::string>> LibraryFolders::controls(std::string id, views::FolderActions actions,
+                                                               core::Principal by) {
+  auto run = [&]() -> core::Task<core::Result<std::string>> {
+    KADENZA_CO_TRY(const auto before, own_folder(id));
+    if (!actions.empty() && !may_manage(by, *before)) {
+      co_return core::fail(
+          core::Errc::kForbidden,
+          core::message("folder_owner_only", "Only the folder's owner, {}, can do this here.",
+                        login_of(before->state().settings.owner)));
+    }
+    KADENZA_CO_TRY_VOID(co_await act(id, actions));
+    KADENZA_CO_TRY(const auto after, own_folder(id));  // new settings make a new Folder
+    if (actions.verify) monitor_.restore_tests().request(after);
+    co_return boost::json::serialize(controls_json(*after, by));
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(run));
+}
+
+core::Task<core::Result<void>> LibraryFolders::act(std::string id, views::FolderActions actions) {
+  if (actions.paused.has_value()) {
+    if (!monitor_.is_paused().has_value())
+      co_return core::fail(core::Errc::kConflict, folders::no_other_node());
+    boost::json::object params;
+    params["paused"] = *actions.paused;
+    auto pausing = control_->call("uplink", std::move(params));
+    KADENZA_CO_TRY_VOID(co_await std::move(pausing));
+  }
+  if (actions.browsable.has_value()) {
+    KADENZA_CO_TRY(const auto folder, own_folder(id));
+    folders::AddRequest request;
+    request.path = folder->state().settings.path;
+    request.browsable = actions.browsable;
+    request.options_only = true;
+    KADENZA_CO_TRY_VOID(co_await service_->add(std::move(request)));
+  }
+  co_return core::Result<void>();
+}
+
+boost::json::object LibraryFolders::controls_json(const folders::Folder& folder, const core::Principal& by) {
+  const auto settings = folder.progress().settings;
+  const auto test = monitor_.restore_tests().requested(settings.id);
+  boost::json::object json{
+      {"can_change", may_manage(by, folder)}, {"browsable", settings.browsable}, {"testing", test.running}};
+  if (const auto paused = monitor_.is_paused()) json["paused"] = *paused;
+  if (test.result) json["test"] = restore_test_json(settings.id, *test.result);
+  return json;
 }
 
 std::string LibraryFolders::login_of(const std::string& owner) const {
@@ -631,7 +709,7 @@ LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
 }
 
 LibraryFolders::Answer LibraryFolders::find(boost::json::object params) {
-  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), true));
+  KADENZA_CO_TRY(const auto found, co_await find_for_restore(*service_, params, true));
   std::uint64_t bytes = 0;
   for (const auto& [path, file] : (*found.list)->known().files())
     bytes += folders::is_displaced(path) ? 0 : file.stamp.size;
@@ -651,7 +729,7 @@ LibraryFolders::Answer LibraryFolders::find(boost::json::object params) {
 
 LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
   const folders::Context& context = service_->context();
-  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
+  KADENZA_CO_TRY(const auto found, co_await find_for_restore(*service_, params, false));
   KADENZA_CO_TRY(const auto after, path_param(params, "cursor"));
   KADENZA_CO_TRY(const auto within, path_param(params, "path_base32"));
   core::JsonInput input;
@@ -669,6 +747,7 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
                              {"bytes", listing.bytes},
                              {"left_out", listing.left_out},
                              {"originals", listing.originals}};
+  if (listing.reach) answer["restorable_since_ms"] = listing.reach->time_since_epoch().count();
   boost::json::array page;
   auto next = std::ranges::upper_bound(listing.files, after, {}, &folders::BackupFile::path);
   for (; next != listing.files.end() && page.size() < folders::kBackupPageFiles; ++next)

@@ -29,7 +29,8 @@ class LibraryFolders final : public views::FolderSource {
   explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service,
                           BackupMonitor::Options options = {}, HostCommand host = {});
 
-  /// Registers the folder commands. Call it before the control server starts.
+  /// Registers the folder commands. Call it before the control server and the HTTP server start. `control`
+  /// must outlive the latter.
   void add_commands(distributed::control::ControlServer& control);
   core::Task<void> start();
   core::Task<void> stop();
@@ -45,6 +46,8 @@ class LibraryFolders final : public views::FolderSource {
   core::Task<core::Result<std::uint64_t>> accept_changed(std::string id, std::vector<std::string> paths,
                                                          std::vector<std::string> versions,
                                                          core::Principal by) override;
+  core::Task<core::Result<std::string>> controls(std::string id, views::FolderActions actions,
+                                                 core::Principal by) override;
   /// These two are BackupMonitor's.
   core::Task<FolderFacts> check();
   core::Task<std::string> signs();
@@ -78,6 +81,10 @@ class LibraryFolders final : public views::FolderSource {
   /// kNotFound unless it is the id of a folder of this node.
   core::Result<std::shared_ptr<services::folders::Folder>> own_folder(const std::string& id) const;
   bool is_owner(const core::Principal& user, const services::folders::Folder& folder) const;
+  /// For what gives up no file.
+  bool may_manage(const core::Principal& user, const services::folders::Folder& folder) const;
+  core::Task<core::Result<void>> act(std::string id, views::FolderActions actions);
+  boost::json::object controls_json(const services::folders::Folder& folder, const core::Principal& by);
   std::string login_of(const std::string& owner) const;
   /// With the counts of the `awaited` scan, if that has ended.
   boost::json::object folder_json(const services::folders::Folder& folder, std::uint64_t awaited = 0) const;
@@ -85,6 +92,7 @@ class LibraryFolders final : public views::FolderSource {
 
   const std::unique_ptr<services::folders::FolderService> service_;
   const HostCommand host_;
+  distributed::control::ControlServer* control_ = nullptr;
   BackupMonitor monitor_;
   services::folder_trees::TreeCache trees_;
   services::folder_trees::CollectionCache collections_{

@@ -12,6 +12,7 @@
 #include "core/message_json.hpp"
 #include "operations/folders/path_json.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/history/past.hpp"
 #include "services/folders/restore/restores.hpp"
 
 namespace kadenza::operations {
@@ -26,7 +27,7 @@ boost::json::value with_restores(FolderService& service, boost::json::object ans
   return answer;
 }
 
-RestoreAnswer list_restorable(FolderService& service, boost::json::object /*params*/) {
+RestoreAnswer list_restorable(FolderService& service, boost::json::object params) {
   KADENZA_CO_TRY_VOID(co_await service.restores().await_inheritance());
   co_await service.restores().await_nodes();
   const auto others = co_await service.others(true);
@@ -38,6 +39,12 @@ RestoreAnswer list_restorable(FolderService& service, boost::json::object /*para
                    {"node", folder.node},
                    {"predecessor",
                     service.restores().membership_of(folder) == services::folders::Reader::kPredecessor}});
+  }
+  if (core::json_flag(params, "forgotten")) {
+    const auto forgotten = co_await services::folders::forgotten_folders(service.context());
+    for (const auto& folder : forgotten.value_or(std::vector<services::file_lists::ListedFolder>()))
+      all.push_back(
+          {{"id", folder.id}, {"path", services::folders::display_path(folder.root)}, {"forgotten", true}});
   }
   co_return with_restores(service, std::move(answer));
 }

@@ -161,6 +161,7 @@ BackupRecord& RestoreTests::record_of(const std::string& id) {
 
 void RestoreTests::forget(const std::string& id) {
   retries_.erase(id);
+  requested_.erase(id);
   if (records_.erase(id) > 0) save();
 }
 
@@ -218,6 +219,24 @@ core::Task<void> RestoreTests::run() {
         core::log::debug("{}: no restore test: {}", folder->state().settings.path, result.error().detail);
     }
   }
+}
+
+void RestoreTests::request(std::shared_ptr<services::folders::Folder> folder) {
+  auto& last = requested_[folder->state().settings.id];
+  if (last && last->running) return;
+  last = std::make_shared<Requested>();
+  last->running = true;
+  auto work = [this, folder = std::move(folder), state = last]() -> core::Task<void> {
+    const std::unique_ptr<bool, void (*)(bool*)> ending(&state->running,
+                                                        [](bool* running) { *running = false; });
+    state->result = co_await test(folder, false);
+  };
+  background_.spawn(std::move(work));
+}
+
+RestoreTests::Requested RestoreTests::requested(const std::string& id) const {
+  const auto found = requested_.find(id);
+  return found == requested_.end() ? Requested() : *found->second;
 }
 
 core::Task<core::Result<services::folders::RestoreTestResult>> RestoreTests::test(

@@ -55,6 +55,16 @@ class RestoreTests {
   core::Task<core::Result<services::folders::RestoreTestResult>> test(
       std::shared_ptr<services::folders::Folder> folder, bool in_background);
 
+  /// A test that nobody waits for, since it can take longer than a proxy lets a request last.
+  struct Requested {
+    bool running = false;
+    std::optional<core::Result<services::folders::RestoreTestResult>> result;  ///< once it has ended
+  };
+  /// Starts one, unless the last is still running.
+  void request(std::shared_ptr<services::folders::Folder> folder);
+  /// The last one since the node started.
+  Requested requested(const std::string& id) const;
+
   /// Learns from a count. `is_idle`: no scan was changing the list.
   void note(const std::string& id, const services::folders::FolderCoverage& coverage, bool is_idle);
   /// Valid until the caller suspends.
@@ -76,8 +86,9 @@ class RestoreTests {
   const core::Duration period_;
   core::Background& background_;
   JsonFile file_;
-  std::map<std::string, BackupRecord> records_;  ///< by the folder's id
-  std::map<std::string, Retry> retries_;         ///< likewise
+  std::map<std::string, BackupRecord> records_;                  ///< by the folder's id
+  std::map<std::string, std::shared_ptr<Requested>> requested_;  ///< likewise
+  std::map<std::string, Retry> retries_;                         ///< likewise
 };
 
 }  // namespace kadenza::operations

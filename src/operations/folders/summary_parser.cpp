@@ -20,7 +20,7 @@ std::optional<boost::json::object> parse_summary(std::string_view text) {
   const auto copy = [](const boost::json::value& from, boost::json::object& to, const char* name) {
     if (core::json_member(from, name).is_string()) to[name] = core::json_text(from, name);
   };
-  for (const char* name : {"updated", "verdict"}) copy(given, summary, name);
+  for (const char* name : {"updated", "verdict", "restorable_since"}) copy(given, summary, name);
   for (const char* name : {"passed", "failed"}) {
     auto& test = summary["restore_test"];
     copy(core::json_member(given, "restore_test"),

@@ -31,6 +31,26 @@ namespace {
 constexpr auto kAppriseTimeout = std::chrono::minutes(2);
 constexpr std::size_t kAppriseOutputBytesMax = 64U << 10U, kAppriseReasonBytesMax = 400;
 
+struct ServiceLimit {
+  std::size_t bytes;
+  std::string_view services;  ///< schemes, and the hosts of native URLs, between spaces
+};
+
+/// From `body_maxlen` of Apprise's plugins, which sends longer messages unchanged. Its overflow=split is no
+/// cure: it cuts commands in two, and forgets that Discord counts the title. Matrix, Teams and Rocket.Chat
+/// take more than Apprise 1.2 says, and more than kNotificationBytesMax.
+constexpr auto kServiceLimits = std::to_array<ServiceLimit>({
+    // ntfy takes 8,192 bytes of JSON, in which Apprise's escapes triple the size of Cyrillic.
+    {2600, " ntfy ntfys ntfy.sh "},
+    {2000, " discord discord.com discordapp.com guilded guilded.gg media.guilded.gg "},
+    {1000,
+     " pover push join fcm ryver twist wxteams webex api.ciscospark.com webexapis.com enigma2 enigma2s "
+     "smseagle smseagles "},
+    {500, " mastodon mastodons toot toots notifico n.tkte.ch "},
+    {240, " kumulos strmlabs tweet twitter "},
+    {160, " bulksms clicksend d7sms kavenegar msg91 msgbird nexmo pushed sinch sns twilio vonage "},
+});
+
 core::UniqueFd memory_file(std::string_view content) {
   core::UniqueFd file(::memfd_create("notification", MFD_CLOEXEC));
   if (file && ::pwrite(file.get(), content.data(), content.size(), 0) != std::ssize(content)) file.reset();
@@ -109,6 +129,20 @@ core::Result<std::filesystem::path> find_apprise() {
                                   "apprise”."));
 }
 
+std::size_t notification_bytes_max(const std::string& url) {
+  std::string service = core::lower_ascii(url);
+  const bool is_split = service.contains("overflow=split");
+  if (service.starts_with("http://") || service.starts_with("https://"))
+    service.erase(0, service.find('/') + 2);
+  service = ' ' + service.substr(0, service.find_first_of(":/")) + ' ';
+  const auto* limit =
+      std::ranges::find_if(kServiceLimits, [&](const auto& one) { return one.services.contains(service); });
+  if (limit == kServiceLimits.end()) return kNotificationBytesMax;
+  // Whoever asks for several short messages gets at least a whole problem.
+  constexpr std::size_t kSplitBytesMin = 1000;
+  return is_split ? std::max(limit->bytes, kSplitBytesMin) : limit->bytes;
+}
+
 core::Task<core::Result<void>> send_with_apprise(std::string url, Notification notification) {
   namespace asio = boost::asio;
   using asio::experimental::awaitable_operators::operator||;
@@ -116,7 +150,8 @@ core::Task<core::Result<void>> send_with_apprise(std::string url, Notification n
   // In an HTML mail every space is a no-break space, so a command could not be pasted.
   if (url.starts_with("mailto") && !url.contains("format="))
     url += url.contains('?') ? "&format=text" : "?format=text";
-  const auto configuration = memory_file(url + '\n'), body = memory_file(notification.body);
+  // A line is [TAGS]=URL. Without the sign, Apprise 1.2 takes all before "=https://" in a query for tags.
+  const auto configuration = memory_file('=' + url + '\n'), body = memory_file(notification.body);
   std::array<int, 2> ends{};
   if (!configuration || !body || ::pipe2(ends.data(), O_CLOEXEC) != 0)
     co_return core::fail(core::Errc::kInternal, "cannot create the files for apprise");

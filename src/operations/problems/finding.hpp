@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/clock.hpp"
 #include "core/message.hpp"
 
 namespace kadenza::operations {
 
-/// What kinds.hpp knows of each is its name, its delay and what it puts at risk.
+/// What kinds.hpp knows of each is its name, its delay, what it puts at risk and its remedy.
 enum class ProblemKind : std::uint8_t {
   kOther,
   kFilesDamaged,
@@ -33,6 +37,7 @@ enum class ProblemKind : std::uint8_t {
   kNodeOffline,
   kDiskLow,
   kDiskFull,
+  kAtticEvicted,
   kCertificate,
 };
 
@@ -41,6 +46,23 @@ struct Topic {
   ProblemKind kind = ProblemKind::kOther;
   std::string key = {};      ///< tells those of one kind apart; never a path, since metrics show it
   std::string subject = {};  ///< a name or path, for people
+};
+
+/// The first few albums that a problem concerns, by their directories or names.
+struct AffectedAlbums {
+  static constexpr std::size_t kNamesMax = 10;
+
+  std::vector<std::string> names;
+  bool partial = false;  ///< there may be others
+
+  void add(std::string name) {
+    if (std::ranges::count(names, name) > 0) return;
+    if (names.size() < kNamesMax) {
+      names.push_back(std::move(name));
+    } else {
+      partial = true;
+    }
+  }
 };
 
 /// One result of a check. A plain value.
@@ -62,6 +84,10 @@ struct Finding {
   std::optional<core::WallTime> since = {};  ///< if the check knows that it began before it was noticed
   bool is_told = true;                       ///< false: it is only shown, whatever its kind
   std::uint64_t amount = 0;                  ///< how many files it concerns, if more of them are news
+  std::optional<core::Message> remedy = {};  ///< in place of its kind's
+  AffectedAlbums albums = {};
+  /// Keys of the files that it concerns, if a race can put any file here for a moment.
+  std::set<std::size_t> files = {};
 
   bool is_problem() const { return severity <= Severity::kWarning; }
 };

@@ -35,6 +35,7 @@ constexpr auto kKindRows = std::to_array<KindRow>({
     {"node_offline", std::chrono::days(3)},
     {"disk_low", std::chrono::hours(1)},
     {"disk_full", std::chrono::hours(1)},
+    {"attic_evicted", {}},
     {"certificate", std::chrono::hours(1)},
 });
 static_assert(kKindRows.size() == static_cast<std::size_t>(ProblemKind::kCertificate) + 1);
@@ -133,10 +134,71 @@ KindTexts kind_texts(ProblemKind kind, const std::string& subject) {
     case ProblemKind::kDiskFull:
       return {core::message("problem_disk_full", "The disk of {} is full", subject),
               core::message("risk_disk_full", "No more music is stored or backed up there.")};
+    case ProblemKind::kAtticEvicted:
+      return {
+          core::message("problem_attic_evicted", "Music that was pruned from {} had to make room", subject),
+          core::message("risk_attic_evicted",
+                        "If it was pruned by mistake, it may no longer be restorable.")};
     case ProblemKind::kCertificate:
       return {
           core::message("problem_certificate", "A certificate was not renewed"),
           core::message("risk_certificate", "Without a valid one, browsers, apps or nodes cannot connect.")};
+  }
+  return {};
+}
+
+core::Message kind_remedy(ProblemKind kind) {
+  switch (kind) {
+    case ProblemKind::kFilesDamaged:
+      return core::message("remedy_repair", "Write the good versions back from the backup.");
+    case ProblemKind::kFilesLost:
+      return core::message(
+          "remedy_lost",
+          "If you still have the disk or folder with this music, connect it and restart its node.");
+    case ProblemKind::kRestoreTestFailed:
+      return core::message("remedy_restore_test",
+                           "Keep this folder as it is, restart the other nodes so that they copy what is "
+                           "missing, and repeat the test.");
+    case ProblemKind::kAudioChanged:
+      return core::message("remedy_audio_changed",
+                           "Listen to these files, undo any unwanted change, and then accept them all, "
+                           "which keeps each as it is by then.");
+    case ProblemKind::kFilesVanished:
+      return core::message("remedy_vanished",
+                           "If you did not mean to delete them, restore them from the backup.");
+    case ProblemKind::kTagsRemoved:
+      return core::message(
+          "remedy_tags_removed",
+          "If you did not mean to remove the tags, write the tagged versions back from the backup.");
+    case ProblemKind::kCopiesCorrupt:
+      return core::message("remedy_check_disk", "Check the disk's health and its cable.");
+    case ProblemKind::kBackupPaused:
+      return core::message("remedy_resume", "Resume the backup.");
+    case ProblemKind::kRestoreStuck:
+      return core::message("remedy_restore", "Run the restore to write the files that are still missing.");
+    case ProblemKind::kFolderOffline:
+      return core::message("remedy_folder_offline",
+                           "Check that its disk is mounted and that the node may read it.");
+    case ProblemKind::kFilesUnreadable:
+      return core::message("remedy_unreadable",
+                           "List these files, and then give the node read access to them or exclude them.");
+    case ProblemKind::kNodeOffline:
+      return core::message("remedy_node_offline",
+                           "Check that it is switched on and connected, or ask whoever runs it.");
+    case ProblemKind::kDiskFailed:
+      return core::message("remedy_disk_failed", "Check that the disk is connected, mounted and writable.");
+    case ProblemKind::kDiskLow:
+    case ProblemKind::kDiskFull:
+      return core::message("remedy_disk_space", "Give that node more space, or add another node.");
+    case ProblemKind::kAtticEvicted:
+      return core::message("remedy_attic_evicted",
+                           "To keep such music for longer, give the nodes with the backup more space.");
+    case ProblemKind::kOther:
+    case ProblemKind::kNodeRemoved:
+    case ProblemKind::kFolderForgotten:
+    case ProblemKind::kBackupStuck:
+    case ProblemKind::kCertificate:
+      break;
   }
   return {};
 }

@@ -23,5 +23,8 @@ struct KindTexts {
 };
 /// Empty for kOther.
 KindTexts kind_texts(ProblemKind kind, const std::string& subject);
+/// The one thing to do, in words: Finding::command is shown beside it. Empty if only the finding's detail can
+/// say it.
+core::Message kind_remedy(ProblemKind kind);
 
 }  // namespace kadenza::operations

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <boost/asio/strand.hpp>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/await_on.hpp"
@@ -53,6 +54,15 @@ ProblemMonitor::ProblemMonitor(const Parts& parts)
 void ProblemMonitor::add_commands(distributed::control::ControlServer& control) {
   using Answer = core::Task<core::Result<boost::json::value>>;
   control.add("doctor", [this](const boost::json::object&) -> Answer { co_return co_await findings_json(); });
+  control.add("safety", [this](const boost::json::object&) -> Answer {
+    const auto report = co_await safety();
+    co_return boost::json::parse(report);
+  });
+  control.add("safety.refresh", [this](const boost::json::object&) -> Answer {
+    auto refresh = [this]() -> core::Task<void> { (void)co_await check(); };
+    background_.spawn(std::move(refresh));
+    co_return boost::json::object();
+  });
   control.add("notify.test", [this](const boost::json::object&) -> Answer {
     return core::await_on(background_.strand(), [this] { return notifier_.test(); });
   });

@@ -49,7 +49,7 @@ class ProblemMonitor final : public views::ProblemSource {
   /// Reads problems.json. Blocking.
   explicit ProblemMonitor(const Parts& parts);
 
-  /// Registers `doctor` and `notify.test`. Call it before the control server starts.
+  /// Registers `doctor`, `safety` and `notify.test`. Call it before the control server starts.
   void add_commands(distributed::control::ControlServer& control);
   void start();
   core::Task<void> stop() { return background_.stop(); }

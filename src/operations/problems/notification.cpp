@@ -25,11 +25,13 @@ constexpr std::size_t kNotificationTitleBytesMax = 200, kNotificationLineBytesMa
 std::string one_line(std::string text, std::size_t bytes_max = kNotificationLineBytesMax) {
   std::ranges::replace_if(
       text, [](unsigned char c) { return c < ' ' || c == 0x7F; }, ' ');
-  if (text.size() > bytes_max) text = std::string(core::utf8_prefix(text, bytes_max)) + "…";
+  constexpr std::string_view kEllipsis = "…";
+  if (text.size() > bytes_max)
+    text = std::string(core::utf8_prefix(text, bytes_max - kEllipsis.size())).append(kEllipsis);
   return text;
 }
 
-std::string problem_paragraph(const Problem& problem, const OperatorVoice& voice) {
+std::string problem_paragraph(const Problem& problem, const OperatorVoice& voice, bool with_detail) {
   const auto line = [&voice](const core::Message& message) {
     return one_line(voice.translate(message)) + '\n';
   };
@@ -37,7 +39,8 @@ std::string problem_paragraph(const Problem& problem, const OperatorVoice& voice
   if (problem.kind() == ProblemKind::kOther)
     return line(core::message("notify_other_problem", "Since {}: {}", since, problem.detail));
   auto text = line(core::message("notify_problem_since", "{}, since {}.", problem.title(), since)) +
-              line(problem.risk) + line(problem.detail);
+              line(problem.risk);
+  if (with_detail) text += line(problem.detail);
   // A command that is cut short or altered could do something else.
   if (const auto command = voice.host.with(problem.command);
       !problem.command.empty() && one_line(command) == command)
@@ -45,34 +48,60 @@ std::string problem_paragraph(const Problem& problem, const OperatorVoice& voice
   return text;
 }
 
-/// Whatever does not fit is named by its title, and then only counted.
+/// A problem that does not fit loses its detail, then all but its title, and is then only counted.
 std::string notification_body(std::span<const Problem* const> told, std::span<const core::Message> ended,
-                              const OperatorVoice& voice) {
-  constexpr std::size_t kLastLineBytes = 200, kTitlesBytes = 600;
+                              const OperatorVoice& voice, std::size_t bytes_max) {
+  const auto more = [&voice](std::size_t count) {
+    return voice.translate(core::message("notify_more", "And {} more. See “kadenza doctor”.", count));
+  };
+  const auto see_details = voice.translate(core::message("notify_shortened", "Details: “kadenza doctor”."));
+  const std::size_t count = told.size() + ended.size();
+  const std::size_t last_line_bytes = std::max(more(count).size(), see_details.size());
+  const std::size_t titles_bytes = count > 1 ? bytes_max / 6 : 0;
   std::string body;
   std::size_t left_out = 0;
-  const auto add = [&body](const std::string& text, std::size_t reserve) {
-    const bool fits = body.size() + text.size() + reserve < kNotificationBytesMax;
+  bool is_shortened = false;
+  const auto add = [&](const std::string& text, std::size_t reserve) {
+    const bool fits = body.size() + text.size() + reserve + last_line_bytes < bytes_max;
     if (fits) body += text + '\n';
+    is_shortened = is_shortened || !fits;
     return fits;
   };
   const auto add_title = [&](const core::Message& title) {
-    if (!add(one_line(voice.translate(title), 2 * kNotificationTitleBytesMax) + '\n', kLastLineBytes))
-      ++left_out;
+    if (!add(one_line(voice.translate(title), 2 * kNotificationTitleBytesMax) + '\n', 0)) ++left_out;
   };
   for (const Problem* problem : told) {
-    if (!add(problem_paragraph(*problem, voice), kLastLineBytes + kTitlesBytes)) add_title(problem->title());
+    if (!add(problem_paragraph(*problem, voice, true), titles_bytes) &&
+        !add(problem_paragraph(*problem, voice, false), titles_bytes))
+      add_title(problem->title());
   }
   for (const core::Message& title : ended)
     add_title(core::message("notify_problem_ended", "Resolved: {}", title));
-  if (left_out > 0)
-    body += voice.translate(core::message("notify_more", "And {} more. See “kadenza doctor”.", left_out));
+  if (is_shortened) body += left_out > 0 && left_out < count ? more(left_out) : see_details;
   return std::string(core::trimmed(body, "\n"));
 }
 
-std::string notification_title(const core::Message& summary, const OperatorVoice& voice) {
-  return one_line(voice.translate(core::message("notify_title", "Kadenza on {}: {}", voice.node, summary)),
-                  kNotificationTitleBytesMax);
+/// `body` is given the bytes that the title leaves.
+Notification fitted_notification(const core::Message& summary, std::string_view type,
+                                 const OperatorVoice& voice, std::size_t bytes_max,
+                                 const std::function<std::string(std::size_t)>& body) {
+  constexpr std::size_t kSeparatorBytes = 4;  // where Apprise joins the two: "# TITLE\r\nBODY"
+  const auto title =
+      one_line(voice.translate(core::message("notify_title", "Kadenza on {}: {}", voice.node, summary)),
+               std::min(kNotificationTitleBytesMax, bytes_max / 2));
+  return {title, body(bytes_max - title.size() - kSeparatorBytes), type};
+}
+
+std::string test_notification_body(const OperatorVoice& voice, std::size_t bytes) {
+  const auto end = '\n' + voice.translate(core::message("notify_test_end", "End of the test."));
+  const auto text =
+      core::message("notify_test_body",
+                    "Notifications work. You will get one when your music is at risk, and "
+                    "another when that is over. The dots make this test as long as the longest alert.");
+  auto body = one_line(voice.translate(text), bytes - end.size()) + '\n';
+  while (body.size() < bytes) body += "......... ";
+  body.resize(bytes - end.size());
+  return body + end;
 }
 
 bool is_error(const Problem* problem) {
@@ -154,7 +183,8 @@ SentProblems sent_problems_from(const boost::json::value& saved) {
 }
 
 std::optional<Notification> next_notification(std::span<const Problem> problems, SentProblems& sent,
-                                              const OperatorVoice& voice, core::WallTime now, bool is_alone) {
+                                              const OperatorVoice& voice, core::WallTime now, bool is_alone,
+                                              std::size_t bytes_max) {
   const bool missed_a_node = std::ranges::any_of(sent, [](const auto& entry) {
     return !entry.second.is_resolved && is_about_another_node(entry.first);
   });
@@ -200,22 +230,18 @@ std::optional<Notification> next_notification(std::span<const Problem> problems,
     const auto advice = core::message("notify_node_gone",
                                       "The other node has left the cluster, so every song has one copy. "
                                       "Add a node with “kadenza cluster invite --friend NAME”.");
-    return Notification{
-        notification_title(core::message("notify_summary_alone", "Your music has no backup"), voice),
-        voice.translate(advice), "warning"};
+    return fitted_notification(core::message("notify_summary_alone", "Your music has no backup"), "warning",
+                               voice, bytes_max,
+                               [&](std::size_t bytes) { return one_line(voice.translate(advice), bytes); });
   }
   const char* type = std::ranges::any_of(told, is_error) ? "failure" : "warning";
-  return Notification{notification_title(summary, voice), notification_body(told, ended, voice),
-                      told.empty() ? "success" : type};
+  return fitted_notification(summary, told.empty() ? "success" : type, voice, bytes_max,
+                             [&](std::size_t bytes) { return notification_body(told, ended, voice, bytes); });
 }
 
-Notification test_notification(const OperatorVoice& voice) {
-  return {
-      notification_title(core::message("notify_test_title", "Test message"), voice),
-      voice.translate(core::message("notify_test_body",
-                                    "Notifications work. You will get one when your music is at risk, and "
-                                    "another when that is over.")),
-      "info"};
+Notification test_notification(const OperatorVoice& voice, std::size_t bytes_max) {
+  return fitted_notification(core::message("notify_test_title", "Test message"), "info", voice, bytes_max,
+                             [&](std::size_t bytes) { return test_notification_body(voice, bytes); });
 }
 
 }  // namespace kadenza::operations

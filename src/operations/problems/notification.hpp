@@ -19,7 +19,7 @@
 /// no queue: a failed send is composed anew, and a new destination gets what is open. Pure.
 namespace kadenza::operations {
 
-/// Telegram, the strictest of the common services, takes 4,096 characters with the title.
+/// Of title and body together, for a service without a lower limit. Mattermost takes 4,000 characters.
 inline constexpr std::size_t kNotificationBytesMax = 3500;
 
 struct Notification {
@@ -54,11 +54,13 @@ struct OperatorVoice {
 /// problem that has returned waits some hours, so a flapping disk causes three messages and no false
 /// all-clear. None if there is nothing to say. Updates `sent`, which the caller discards if the message is
 /// not delivered.
-/// `is_alone`: no other node stores songs.
+/// `is_alone`: no other node stores songs. `bytes_max`, at least 160, limits title and body together.
 std::optional<Notification> next_notification(std::span<const Problem> problems, SentProblems& sent,
                                               const OperatorVoice& voice, core::WallTime now,
-                                              bool is_alone = false);
+                                              bool is_alone = false,
+                                              std::size_t bytes_max = kNotificationBytesMax);
 
-Notification test_notification(const OperatorVoice& voice);
+/// As long as the longest alert, so that a service which would refuse that fails the test.
+Notification test_notification(const OperatorVoice& voice, std::size_t bytes_max);
 
 }  // namespace kadenza::operations

@@ -52,7 +52,8 @@ core::Task<void> Notifier::deliver(std::vector<Problem> problems, bool is_alone)
   for (Destination& destination : destinations_) {
     if (clock_.now() < destination.retry_at) continue;
     auto sent = destination.sent;
-    auto notification = next_notification(problems, sent, voice_, clock_.wall_now(), is_alone);
+    auto notification = next_notification(problems, sent, voice_, clock_.wall_now(), is_alone,
+                                          notification_bytes_max(destination.url));
     if (!notification) {
       destination.sent = std::move(sent);
       continue;
@@ -76,7 +77,7 @@ core::Task<core::Result<boost::json::value>> Notifier::test() {
   if (destinations_.empty()) co_return core::fail(core::Errc::kNotFound, notify_not_configured());
   boost::json::array results;
   for (Destination& destination : destinations_) {
-    auto notification = test_notification(voice_);
+    auto notification = test_notification(voice_, notification_bytes_max(destination.url));
     const auto delivered = co_await send_with_apprise(destination.url, std::move(notification));
     destination.failing = !delivered;
     if (delivered) destination.retry_at = {};

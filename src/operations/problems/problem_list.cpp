@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -48,6 +49,12 @@ boost::json::object problem_json(const Problem& problem) {
     json["title"] = core::with_message({}, problem.title());
     json["risk"] = core::with_message({}, problem.risk);
   }
+  if (!problem.remedy.empty()) json["remedy"] = core::with_message({}, problem.remedy);
+  if (const auto& names = problem.albums.names; !names.empty()) {
+    json["albums"] = boost::json::array(names.begin(), names.end());
+    json["albums_partial"] = problem.albums.partial;
+  }
+  if (problem.amount > 0) json["files"] = problem.amount;
   if (!problem.command.empty()) json["command"] = problem.command;
   return json;
 }
@@ -60,6 +67,9 @@ ProblemList::ProblemList(const boost::json::value& saved) {
     if (core::json_text(entry, "severity") == "error") problem.severity = Finding::Severity::kError;
     problem.detail = core::message_in(entry);
     problem.risk = core::message_in(core::json_member(entry, "risk"));
+    problem.remedy = core::message_in(core::json_member(entry, "remedy"));
+    problem.albums = {core::json_texts(entry, "albums"), core::json_flag(entry, "albums_partial")};
+    problem.amount = core::json_number(entry, "files");
     problem.subject = core::json_text(entry, "subject");
     problem.command = core::json_text(entry, "command");
     problem.since = core::WallTime(std::chrono::milliseconds(core::json_number(entry, "since_ms")));
@@ -87,11 +97,19 @@ const Problem* ProblemList::find(const std::string& id) const {
 Problem ProblemList::follow(const Finding& finding, std::string id, core::WallTime now) const {
   const Problem* before = find(id);
   Problem problem;
+  if (before != nullptr && !before->alert && !before->files.empty()) {
+    std::ranges::set_intersection(before->files, finding.files,
+                                  std::inserter(problem.files, problem.files.end()));
+    if (problem.files.empty()) before = nullptr;
+  }
+  if (problem.files.empty()) problem.files = finding.files;
   problem.check = finding.check;
   problem.severity = finding.severity;
   problem.detail = finding.detail;
   if (finding.topic.kind != ProblemKind::kOther)
     problem.risk = finding.risk.value_or(kind_texts(finding.topic.kind, finding.topic.subject).risk);
+  problem.remedy = finding.remedy.value_or(kind_remedy(finding.topic.kind));
+  problem.albums = finding.albums;
   problem.subject = finding.topic.subject;
   problem.command = finding.command;
   problem.amount = finding.amount;
@@ -115,7 +133,8 @@ void ProblemList::raise_alerts(std::vector<Problem>& next, core::WallTime now) c
   };
   if (std::ranges::none_of(next, is_confirmed)) return;
   for (Problem& problem : next) {
-    if (is_due(problem, now + kJoinWindow)) problem.alert = true;
+    if (problem.files.empty() ? is_due(problem, now + kJoinWindow) : is_confirmed(problem))
+      problem.alert = true;
   }
 }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -20,13 +22,16 @@ struct Problem {
   std::string check;
   Finding::Severity severity = Finding::Severity::kWarning;
   core::Message detail;
-  core::Message risk;  ///< empty for kOther
+  core::Message risk;    ///< empty for kOther
+  core::Message remedy;  ///< may be empty
+  AffectedAlbums albums;
   std::string subject, command;
   std::uint64_t amount = 0;
   core::WallTime since{};
   std::optional<core::WallTime> due;  ///< when it becomes an alert; none: never
   bool alert = false;                 ///< the operator is told
   bool current = false;               ///< the last check of this process found it
+  std::set<std::size_t> files;        ///< those of Finding::files that every check has found; not saved
 
   ProblemKind kind() const;
   /// Its detail, if its kind has no title.
@@ -42,6 +47,9 @@ boost::json::object problem_json(const Problem& problem);
 /// calls its topic unknown. It becomes an alert when its delay has passed and two checks in a row have found
 /// it, so that neither a race in one check nor the first check after a start raises a false alarm. Problems
 /// that would become alerts within the next hour do so with it, and share its message.
+///
+/// During a mass retag, every check can catch another file between two versions. So a problem with
+/// Finding::files begins again unless one file has been there all along, and never becomes an alert early.
 class ProblemList {
  public:
   ProblemList() = default;

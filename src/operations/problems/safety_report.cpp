@@ -67,7 +67,8 @@ boost::json::object safety_verdict(std::string_view state, const core::Message& 
 bool endangers_music(const Problem& problem) {
   using enum ProblemKind;
   const auto kind = problem.kind();
-  if (kind == kCertificate || kind == kAudioChanged || kind == kFilesVanished || kind == kDiskLow)
+  if (kind == kCertificate || kind == kAudioChanged || kind == kFilesVanished || kind == kDiskLow ||
+      kind == kAtticEvicted)
     return false;
   return kind != kOther && (problem.alert || problem.severity == Finding::Severity::kError);
 }
@@ -82,7 +83,9 @@ bool needs_attention(const Problem& problem, bool waits_for_node) {
 
 /// Its own node tells its operator; this one only knows the summary.
 bool is_troubled_elsewhere(const boost::json::value& folder) {
-  const auto needs_operator = [](const std::string& cause) {
+  const auto needs_operator = [&folder](const std::string& cause) {
+    // A node that is off copies nothing, paused or not.
+    if (cause == "paused") return core::json_flag(folder, "online");
     return cause != "nodes_offline" && cause != "no_other_node";
   };
   return !core::json_flag(folder, "local") &&
@@ -139,7 +142,8 @@ boost::json::object verdict_on(const NodeFacts& facts, std::span<const Problem> 
     return safety_verdict("attention", core::message("safety_attention", "Something needs your attention."));
   if (const auto* folder = std::ranges::find_if(folders, is_troubled_elsewhere); folder != folders.end()) {
     return safety_verdict("attention",
-                          core::message("safety_other_folder", "The folder {} on {} needs attention.",
+                          core::message("safety_other_folder",
+                                        "The folder {} on {} needs attention: ask whoever runs that node.",
                                         core::json_text(*folder, "path"), core::json_text(*folder, "node")));
   }
   for (const auto& folder : folders) {

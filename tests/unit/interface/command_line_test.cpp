@@ -158,7 +158,7 @@ TEST(CommandLine, EveryCommandHelpsWithExamples) {
     const Ended help = program({command, "--help"});
     EXPECT_EQ(help.code, 0);
     EXPECT_NE(help.out.find("Examples:"), std::string::npos) << command;
-    EXPECT_NE(program({"--help"}).out.find(command), std::string::npos) << command;
+    EXPECT_NE(program({"--help-all"}).out.find(command), std::string::npos) << command;
   }
 }
 

@@ -90,9 +90,10 @@ TEST_F(DoctorChecks, SleepingLaptopsAreNoProblem) {
 
 TEST_F(DoctorChecks, DeletingAFileWithoutABackupIsShownButNotTold) {
   facts_.health->lost.count = facts_.folders.deleted_without_copy = 1;
+  facts_.lost_songs_were_deleted = true;
   EXPECT_EQ(problems(), "error songs_lost");
   EXPECT_FALSE(diagnose(facts_).front().is_told);
-  facts_.health->lost.count = 2;
+  facts_.lost_songs_were_deleted = false;
   EXPECT_TRUE(diagnose(facts_).front().is_told);
 }
 

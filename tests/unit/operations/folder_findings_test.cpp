@@ -4,9 +4,13 @@
 #include <algorithm>
 #include <chrono>
 
+#include <boost/json/serialize.hpp>
 #include <gtest/gtest.h>
 
+#include "operations/folders/folder_summaries.hpp"
+#include "operations/folders/summary_parser.hpp"
 #include "operations/problems/kinds.hpp"
+#include "operations/problems/problem_list.hpp"
 
 namespace kadenza::operations {
 namespace {
@@ -75,6 +79,31 @@ TEST_F(FolderProblems, NoBackupIsPromisedForFilesThatHaveNone) {
   coverage_.vanished.without_backup = 200;
   EXPECT_EQ(finding(ProblemKind::kFilesVanished).risk.value_or("").id(), "risk_no_earlier_versions");
   EXPECT_EQ(finding(ProblemKind::kFilesVanished).command, "");
+  EXPECT_EQ(finding(ProblemKind::kFilesVanished).remedy.value_or("").id(), "risk_no_earlier_versions");
+}
+
+TEST_F(FolderProblems, AProblemNamesEachAlbumOnceAndKeepsThemOverARestart) {
+  for (const char* path : {"Tides/CD1/1.flac", "Tides/CD2/1.flac", "Single.flac"})
+    coverage_.suspect.files.emplace_back().path = path;
+  coverage_.suspect.count = 30;
+  ProblemList list;
+  list.update(std::vector{finding(ProblemKind::kFilesDamaged)}, coverage_.last_change);
+  const Problem problem = ProblemList(list.saved()).problems().at(0);
+  EXPECT_EQ(problem.albums.names, (std::vector<std::string>{"Tides", "Single.flac"}));
+  EXPECT_TRUE(problem.albums.partial);
+  EXPECT_EQ(problem.amount, 30U);
+  EXPECT_EQ(problem.remedy.id(), "remedy_repair");
+}
+
+TEST_F(FolderProblems, OtherNodesLearnOnceADayHowFarBackARestoreReaches) {
+  const auto summary = [this](int hours) {
+    folder_.restorable_since = coverage_.last_change + std::chrono::hours(hours);
+    return folder_summary(folder_, {}, coverage_.last_change);
+  };
+  const auto received = parse_summary(boost::json::serialize(summary(0))).value_or(boost::json::object());
+  EXPECT_TRUE(received.at("restorable_since").as_string().starts_with("2026-03-01T"));
+  EXPECT_FALSE(summaries_differ(summary(0), summary(23)));
+  EXPECT_TRUE(summaries_differ(summary(0), summary(24)));
 }
 
 TEST_F(FolderProblems, AnOfflineFolderStaysSoUntilItsFirstScanEnds) {

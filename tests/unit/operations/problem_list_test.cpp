@@ -55,6 +55,21 @@ TEST_F(ProblemHistory, OneCheckAloneRaisesNoAlert) {
   EXPECT_FALSE(list_.needs_check(now_));
 }
 
+TEST_F(ProblemHistory, MusicIsLostOnlyIfTheSameFileStaysLost) {
+  auto lost = found(ProblemKind::kFilesLost);
+  lost.delay = minutes(2);
+  for (std::size_t file = 0; file < 10; ++file) {
+    lost.files = {file, file + 1};
+    check(minutes(1), {lost, found(ProblemKind::kDiskFailed)});
+    ASSERT_FALSE(list_.find("files_lost/attic")->alert) << file;
+  }
+  for (std::size_t file = 20; file < 23; ++file) {
+    lost.files = {file, 99};
+    check(minutes(1), {lost});
+  }
+  EXPECT_TRUE(list_.find("files_lost/attic")->alert);
+}
+
 TEST_F(ProblemHistory, ANodeThatIsOffAtNightIsNeverTold) {
   for (int hour = 0; hour < 30 * 24; ++hour) {
     const std::vector night{found(ProblemKind::kNodeOffline), found(ProblemKind::kBackupStuck)};
@@ -178,6 +193,26 @@ TEST_F(ProblemHistory, AClockThatWasAheadDelaysNothing) {
   check(days(400), {offline});
   check(-days(400), {offline});
   EXPECT_NE(check(days(1), {offline}), "");
+}
+
+TEST_F(ProblemHistory, NoAlertIsLongerThanTheTestOrCutsACommand) {
+  std::vector<Finding> findings;
+  for (std::size_t i = 0; i < 12; ++i) {
+    auto& one = findings.emplace_back(found(ProblemKind::kFilesDamaged, std::string(20 * i + 1, 'x')));
+    one.detail = std::string(1400, 'y');
+    one.command = "folder repair /music";
+    check({}, findings);
+    check({}, findings);
+    for (const std::size_t limit : {160U, 240U, 500U, 1000U, 2000U, 3500U}) {
+      SentProblems sent;
+      const auto alert = next_notification(list_.problems(), sent, voice_, now_, false, limit).value();
+      const auto test = test_notification(voice_, limit);
+      EXPECT_LE(alert.title.size() + alert.body.size(), test.title.size() + test.body.size());
+      EXPECT_LE((test.title + "\r\n" + test.body).size(), limit);
+      EXPECT_EQ(alert.body.rfind("folder rep"), alert.body.rfind("folder repair /music"));
+      EXPECT_THAT(alert.body, HasSubstr(limit < 1000 ? "kadenza doctor" : "folder repair /music"));
+    }
+  }
 }
 
 TEST_F(ProblemHistory, AMessageHasALimitAndNamesAddNoLines) {
