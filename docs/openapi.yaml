@@ -493,6 +493,33 @@ paths:
       responses:
         "200": { description: The number of accepted files., content: { application/json: { schema: { type: object, required: [accepted], properties: { accepted: { type: integer } } } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/folders/{id}/controls:
+    get:
+      summary: What a folder's owner can change, and the last requested restore test (administrators)
+      description: Only on the node that reads the folder. It calls no other node, so it can be polled.
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "200": { description: The current state., content: { application/json: { schema: { $ref: "#/components/schemas/FolderControls" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    patch:
+      summary: Make a folder browsable, or pause its node's background sending
+      description: Only for the folder's owner (any admin if the owner is no admin), on the node that reads it. A standalone node answers `paused` with 409.
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      requestBody: { required: true, content: { application/json: { schema: { type: object, minProperties: 1, properties: { browsable: { type: boolean }, paused: { type: boolean } } } } } }
+      responses:
+        "200": { description: The new state., content: { application/json: { schema: { $ref: "#/components/schemas/FolderControls" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/folders/{id}/verify:
+    post:
+      summary: Start a restore test, unless a requested one is running
+      description: Only for the folder's owner (any admin if the owner is no admin), on the node that reads it. Poll `controls` until `testing` is false.
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "200": { description: It has started., content: { application/json: { schema: { $ref: "#/components/schemas/FolderControls" } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/users:
     get:
       summary: All users (administrators)
@@ -1927,6 +1954,10 @@ components:
         alert: { type: boolean, description: It has lasted long enough for a message and the banner. }
         title: { $ref: "#/components/schemas/Message", description: A few words. Absent for minor problems. }
         risk: { $ref: "#/components/schemas/Message", description: What is at risk. Present with `title`. }
+        remedy: { $ref: "#/components/schemas/Message", description: The one thing to do. Absent if only `detail` says it. }
+        files: { type: integer, description: "How many files it concerns, if they are counted." }
+        albums: { type: array, maxItems: 10, description: The directories or names of the albums that it concerns., items: { type: string } }
+        albums_partial: { type: boolean, description: It may concern other albums too. }
         command: { type: string, description: "The next step, as it is typed on the node's host." }
     Findings:
       type: object
@@ -1970,7 +2001,10 @@ components:
         owner: { type: string }
         local: { type: boolean, description: This node reads it. }
         online: { type: boolean, description: Whether its node is. }
+        removed: { type: boolean, description: Its node no longer reads it. }
+        restore_command: { type: string, description: "Writes its missing files back, on its node's host." }
         updated: { type: string, format: date-time, description: When the following was true. }
+        restorable_since: { type: string, format: date-time, description: The earliest time that `kadenza folder restore --at` reaches. Absent if unknown. }
         verdict: { enum: [backed_up, in_progress, stuck] }
         causes: { type: array, description: The kinds of Folder's `causes`., items: { type: string } }
         notices: { type: array, description: Likewise for its `notices`., items: { type: string } }
@@ -1988,6 +2022,25 @@ components:
       properties:
         passed: { type: string, format: date-time, description: When a test last passed. }
         failed: { type: string, format: date-time, description: "When the last test failed, if it did." }
+    FolderControls:
+      type: object
+      required: [can_change, browsable, testing]
+      properties:
+        can_change: { type: boolean, description: "The caller owns the folder, or its owner is no admin." }
+        browsable: { type: boolean, description: Every user can see the names of its directories and song files. }
+        paused: { type: boolean, description: "As `kadenza uplink pause` sets it, for the whole node. Absent on a standalone node." }
+        testing: { type: boolean, description: A requested restore test is running. }
+        test:
+          type: object
+          description: The result of the last requested test, until the node restarts.
+          required: [result]
+          properties:
+            result: { enum: [passed, incomplete, failed, not_tested] }
+            reason: { $ref: "#/components/schemas/Message", description: For `failed` and `not_tested`. }
+            listed: { type: integer, description: The files in the other nodes' list. }
+            restored: { type: integer, description: The files that were downloaded and checked. }
+            restored_bytes: { type: integer }
+            pending: { type: integer, description: The files that are not backed up yet. }
     FolderChanges:
       type: object
       required: [can_accept, damaged, changed, deleted]

@@ -8,6 +8,8 @@ export type NodeCard = Schemas['NodeCard'];
 export type FolderCard = Schemas['FolderCard'];
 export type FolderStatus = Schemas['Folder'];
 export type FolderChanges = Schemas['FolderChanges'];
+export type FolderControls = Schemas['FolderControls'];
+export type FileKind = 'damaged' | 'changed' | 'deleted';
 export type AlbumFiles = Schemas['FilesByAlbum']['albums'][number];
 export type SongSet = Schemas['SongSet'];
 export type LibraryHealth = Schemas['Health'];
@@ -31,6 +33,11 @@ export const libraryHealth = () => get<LibraryHealth>('/health');
 export const localFolders = async () => (await get<{ folders: FolderStatus[] }>('/folders')).folders;
 export const scanFolders = () => request<unknown>('POST', '/folders/scan');
 export const folderChanges = (id: string) => get<FolderChanges>(`/folders/${id}/changes`);
+export const folderControls = (id: string) => request<FolderControls>('GET', `/folders/${id}/controls`);
+export const changeFolder = (id: string, change: { browsable?: boolean; paused?: boolean }) =>
+  request<FolderControls>('PATCH', `/folders/${id}/controls`, change);
+/** Only starts the restore test. */
+export const verifyFolder = (id: string) => request<FolderControls>('POST', `/folders/${id}/verify`);
 
 /** Resolves to the number of accepted files. */
 export async function acceptChanges(id: string, files: AlbumFiles['files']): Promise<number> {

@@ -7,10 +7,12 @@
   import { nameOf } from '../people/names.svelte';
   import Bar from './Bar.svelte';
   import Card from './Card.svelte';
+  import FolderControls from './FolderControls.svelte';
   import FolderDetails from './FolderDetails.svelte';
-  import { backupShare, dateTime, folderRemarks, folderStatus, timeLeft } from './wording';
+  import FolderRestore from './FolderRestore.svelte';
+  import { backupShare, dateTime, deletedState, folderRemarks, folderStatus, timeLeft } from './wording';
 
-  let { folder, status }: { folder: FolderCard; status?: FolderStatus } = $props();
+  let { folder, status, onchanged }: { folder: FolderCard; status?: FolderStatus; onchanged: () => void } = $props();
 
   const { online, updated, bytes_left, seconds_left, backed_up_on = [], restore_test: test } = $derived(folder);
   const share = $derived(backupShare(folder));
@@ -33,7 +35,9 @@
 </script>
 
 <Card title={folder.path} {about} status={folderStatus(folder)}>
-  {#if !online}
+  {#if folder.removed}
+    <p>{t('folders.removed.why')}</p>
+  {:else if !online}
     <p>{updated ? t('folders.last_known', { time: dateTime(updated) }) : t('folders.node_offline')}</p>
   {:else if !folder.verdict}
     <p>{t('folders.no_summary.why')}</p>
@@ -64,15 +68,29 @@
       {#each ['damaged', 'changed', 'deleted'] as const as kind (kind)}
         {#if folder[kind]}
           <dt>{t(`files.${kind}`)}</dt>
-          <dd class:problem={kind === 'damaged'}>{t('folders.files', { n: folder[kind] })}</dd>
+          <dd class:problem={kind === 'damaged'}>
+            {joined(
+              t('folders.files', { n: folder[kind] }),
+              kind === 'deleted' && status && deletedState(folder, status),
+            )}
+          </dd>
         {/if}
       {/each}
     </dl>
   {/if}
-  {#if !folder.local && (folder.damaged || folder.changed)}
-    <p class="muted">{t('folders.elsewhere', { node: folder.node })}</p>
+  {#if folder.restorable_since}<p>{t('restore.since', { date: date(folder.restorable_since) })}</p>{/if}
+  {#if folder.local}
+    <FolderControls {folder} {onchanged} />
+  {:else if !folder.removed}
+    <p class="muted">{t('folders.elsewhere', { node: folder.node, user: nameOf(folder.owner) })}</p>
   {/if}
-  {#if status}<FolderDetails {status} />{/if}
+  <div>
+    {#if folder.restore_command && !folder.causes?.includes('no_other_node')}<FolderRestore
+        {folder}
+        command={folder.restore_command}
+      />{/if}
+    {#if status}<FolderDetails {status} />{/if}
+  </div>
 </Card>
 
 <style>

@@ -8,7 +8,7 @@
 
   let { status }: { status: FolderStatus } = $props();
 
-  const kinds = ['exact', 'pending', 'other_rip', 'not_covered', 'unknown', 'deleted', 'missing'] as const;
+  const kinds = ['exact', 'pending', 'other_rip', 'not_covered', 'unknown', 'missing'] as const;
   const { coverage, notices = [], warnings } = $derived(status);
   const lines = $derived([
     ...kinds

@@ -9,7 +9,7 @@
   import Folder from './Folder.svelte';
   import { poll } from './poll.svelte';
 
-  let { folders, onscanned }: { folders: FolderCard[]; onscanned: () => void } = $props();
+  let { folders, onchanged }: { folders: FolderCard[]; onchanged: () => void } = $props();
 
   const scanPollMs = 2000;
   let statuses = $state.raw<FolderStatus[]>([]);
@@ -27,7 +27,7 @@
     loading = false;
     if (!awaited || statuses.some(({ requested, completed }) => completed < requested)) return;
     rescanning = false;
-    onscanned();
+    onchanged();
   }
   async function rescan() {
     rescanning = await attempt(scanFolders);
@@ -47,7 +47,7 @@
   {/snippet}
   <div>
     {#each folders as folder (`${folder.node}/${folder.id}`)}
-      <Folder {folder} status={statuses.find(({ id }) => folder.local && id === folder.id)} />
+      <Folder {folder} {onchanged} status={statuses.find(({ id }) => folder.local && id === folder.id)} />
     {/each}
     {#if !hasLocal()}<p class="muted">{t('folders.none')}</p>{/if}
   </div>

@@ -195,7 +195,7 @@ async function answer(request: Request, path: string): Promise<Response> {
 
 /** Uploads go past the worker: it would hide their progress, and hold each file in memory. */
 const isUpload = ({ method }: Request, path: string) =>
-  method === 'POST' && ['/api/v1/songs', '/api/v1/uploads/songs', '/api/v1/uploads/images'].includes(path);
+  ['POST', 'PUT'].includes(method) && ['/api/v1/songs', '/api/v1/uploads/songs', '/api/v1/uploads/images'].includes(path);
 
 /** Downloads bypass it too: when a browser stops the worker, a truncated response can look complete. */
 const isDownload = (url: URL) => url.searchParams.has('download');

@@ -76,8 +76,10 @@ export class KadenzaNode {
 
   private constructor(readonly port: number, private readonly options: NodeOptions) {}
 
-  static async start(options: NodeOptions = { args: ['--standalone'] }): Promise<KadenzaNode> {
-    const node = new KadenzaNode(await freePort(), options);
+  /** By default a lone node, as users run it, but only on loopback. */
+  static async start({ args = [], ...options }: NodeOptions = {}): Promise<KadenzaNode> {
+    const rpc = args.includes('--rpc') || args.includes('--standalone') ? [] : ['--rpc', `127.0.0.1:${await freePort()}`];
+    const node = new KadenzaNode(await freePort(), { ...options, args: [...rpc, ...args] });
     await node.launch();
     return node;
   }

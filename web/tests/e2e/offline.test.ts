@@ -28,7 +28,10 @@ const network = createServer((from, to) => {
 });
 
 beforeAll(async () => {
-  [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
+  const port = await freePort();
+  url = `http://127.0.0.1:${port}`;
+  // Or the player would learn the node's own address, and go around the silent network.
+  [browser, node] = await Promise.all([launch(), KadenzaNode.start({ args: ['--public-url', url] })]);
   for (const track of [1, 2, 3, 4]) {
     const song = (await node.upload(tone(200 + 100 * track, 120, { rate: 8_000 }), {
       title: `Mile ${track}`,
@@ -40,9 +43,7 @@ beforeAll(async () => {
     songs.push(song);
   }
   await node.api(`/albums/${songs[0].album_id}/cover`, { method: 'PUT', body: new Uint8Array(picture('teal')) });
-  const port = await freePort();
   network.listen(port, '127.0.0.1');
-  url = `http://127.0.0.1:${port}`;
   ({ page } = await visitor(browser, phone));
   await listen(page);
   await page.goto((await node.oneTimeLink()).replace(node.url, url));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The safety page and the banner, on two nodes that back up each other's folder. Each test continues the last.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
@@ -45,6 +45,12 @@ const button = (within: Page | Locator, name: string) => within.getByRole('butto
 const card = (name: string) => page.getByRole('article', { name, exact: true });
 const region = (name: string) => page.getByRole('region', { name });
 const banner = () => page.getByRole('complementary', { name: 'Problems' });
+const problem = (hasText: string) =>
+  page.getByRole('list', { name: 'Problems' }).getByRole('listitem').filter({ hasText });
+function runOnHost(command: string): void {
+  const env = { ...own.environment, KADENZA_SERVER: own.url, PATH: `${dirname(program)}:${process.env.PATH}` };
+  execFileSync('sh', ['-c', command], { env, cwd: root });
+}
 const returnToTab = () => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
 
 beforeAll(async () => {
@@ -84,6 +90,20 @@ it('says that the music is safe, and shows the folders of both nodes', async () 
   await inspect(page, 'safety_healthy');
 });
 
+it('lets the owner test and pause the backup, and make the folder browsable, on its own node', async () => {
+  expect(await card(friendsMusic).getByRole('checkbox').count()).toBe(0);
+  await button(card(music), 'Run restore test').click();
+  await card(music).getByText('Passed: 5 files came back intact.').waitFor();
+  await card(music).getByText('Passed on').waitFor();
+  await card(music).getByLabel('Pause backup').click();
+  await card(music).getByText('Copying is paused.').waitFor();
+  await card(music).getByLabel('Pause backup').click();
+  await card(music).getByText('Copying is paused.').waitFor({ state: 'detached' });
+  await card(music).getByLabel('Browsable').click();
+  await until('it can be browsed', async () => (await own.api<{ items: [] }>('/directories')).items.length);
+  await inspect(page, 'safety_controls');
+});
+
 it('shows a banner for a damaged file, and three problems on the page', async () => {
   await page.getByRole('link', { name: 'Albums' }).click();
   expect(await banner().count()).toBe(0);
@@ -114,6 +134,20 @@ it('shows a banner for a damaged file, and three problems on the page', async ()
   await region('1 deleted file').getByRole('listitem').getByText('Gone.flac').waitFor();
   expect(await region('1 deleted file').locator('code').innerText()).toContain('folder restore');
   await inspect(page, 'safety_problems');
+  await card(music).getByText('Details').click();
+  // Repair may have fetched a copy before the friend went off.
+  expect((await card(music).innerText()).match(/Deleted.*\s+.*/g)).toEqual([
+    expect.stringMatching(/1 file · (in the backup|.*node is offline)/),
+  ]);
+
+  const changed = problem('Audio has changed');
+  expect(await changed.innerText()).toMatch(
+    /3 files.*\s+Tides\s+Listen to these files[^.]*\.\s+Show the files\s+Details\s*$/,
+  );
+  await button(changed, 'Show the files').press('Enter');
+  expect(await page.locator(':focus').innerText()).toContain('Tides');
+  await changed.getByText('Details').click();
+  await changed.getByText('kadenza folder accept').waitFor();
 });
 
 it('fits a phone, in Spanish, with the verdict and the first problem on the first screen', async () => {
@@ -123,9 +157,14 @@ it('fits a phone, in Spanish, with the verdict and the first problem on the firs
   await small.getByRole('region', { name: '3 archivos modificados' }).waitFor();
   const first = small.getByRole('list', { name: 'Problemas' }).getByRole('heading').first();
   expect(await first.innerText()).not.toContain('Damaged');
+  await small.getByText('Recupera las versiones buenas de la copia').waitFor();
   const { y, height } = (await first.boundingBox())!;
   expect(y + height).toBeLessThan(400);
   await inspect(small, 'safety_problems');
+
+  await small.goBack();
+  await button(small, 'Descartar hasta que algo cambie').click();
+  await small.getByRole('link', { name: 'Ver qué hacer' }).waitFor({ state: 'detached' });
   await context.close();
 });
 
@@ -176,8 +215,7 @@ it('copies a command that repairs the file, after which the banner goes', async 
 
   await page.getByRole('link', { name: 'Albums' }).click();
   await banner().waitFor();
-  const env = { ...own.environment, KADENZA_SERVER: own.url, PATH: `${dirname(program)}:${process.env.PATH}` };
-  execFileSync('sh', ['-c', command], { env });
+  runOnHost(command);
   expect(readFileSync(damaged).equals(good)).toBe(true);
   await until(
     'the problem is over',
@@ -185,6 +223,39 @@ it('copies a command that repairs the file, after which the banner goes', async 
   );
   await returnToTab();
   await banner().waitFor({ state: 'detached' });
+});
+
+it('names a deleted album, and shows the commands that bring music back', async () => {
+  rmSync(join(music, 'Tides'), { recursive: true });
+  await own.api('/folders/scan', { method: 'POST' });
+  await reported('it is missed', ({ findings }) =>
+    findings.some(({ id, files }) => id?.startsWith('files_vanished') && files === 3),
+  );
+  await page.goto(`${own.url}/admin`);
+  await card(music).getByText('4 files · in the backup').waitFor();
+  expect(await problem('vanished').locator('bdi').allInnerTexts()).toEqual(['Tides']);
+  await inspect(page, 'safety_vanished');
+  const present = () => ['Tides/Ebb.flac', 'Live/Gone.flac'].map((path) => existsSync(join(music, path)));
+  runOnHost(await problem('vanished').locator('code').innerText());
+  expect(present()).toEqual([true, false]);
+  await card(music).getByText('Get deleted music back').click();
+  runOnHost(await card(music).locator('code').first().innerText());
+  expect(present()).toEqual([true, true]);
+});
+
+it('says on a phone how far back a folder can be restored', async () => {
+  const { context, page: small } = await visitor(browser, { ...phone, serviceWorkers: 'block' });
+  const json = await own.api<Schemas['Safety']>('/safety');
+  json.folders[0].restorable_since = new Date(2025, 2, 14, 12).toISOString();
+  await small.route('**/api/v1/safety', (route) => route.fulfill({ json }));
+  await signIn(small, own, '/admin', false);
+  const folder = small.getByRole('article', { name: music, exact: true });
+  await folder.getByText('Can be restored as it was on any day since Mar 14, 2025').waitFor();
+  await folder.getByLabel('Browsable').waitFor();
+  await folder.getByText('Get deleted music back').click();
+  await folder.getByText(/kadenza folder restore .* --at "/).scrollIntoViewIfNeeded();
+  await inspect(small, 'safety_restore');
+  await context.close();
 });
 
 it('restores replaced audio as an alternate, and chooses between the two files', async () => {

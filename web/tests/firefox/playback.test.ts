@@ -3,14 +3,13 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer, request, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 
 import type { Song } from '../../src/api/types';
-import { KadenzaNode, sha256, sleep, tone, until } from '../e2e/node';
+import { freePort, KadenzaNode, sha256, sleep, tone, until } from '../e2e/node';
 import { counter, faults, hum, humErrors, record, recording, tapModule, total, uploadAlbum } from '../e2e/samples';
 import { Firefox } from './firefox';
 
@@ -48,7 +47,10 @@ async function* impaired(source: AsyncIterable<Buffer>, path: string): AsyncGene
 }
 
 beforeAll(async () => {
-  [node] = await Promise.all([KadenzaNode.start(), firefox.start()]);
+  const port = await freePort();
+  url = `http://127.0.0.1:${port}`;
+  // Or the player would learn the node's own address, and go around the proxy.
+  [node] = await Promise.all([KadenzaNode.start({ args: ['--public-url', url] }), firefox.start()]);
   song = await node.api<Song>(
     `/songs/${(await node.upload(long, { title: 'Long', artist: 'Test', album: 'Slow' })).id}`,
   );
@@ -64,9 +66,8 @@ beforeAll(async () => {
         pipeline(impaired(answer, from.url!), to, () => {});
       }).on('error', () => to.destroy()),
     );
-  }).listen(0, '127.0.0.1');
+  }).listen(port, '127.0.0.1');
   await once(proxy, 'listening');
-  url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   await firefox.goto((await node.oneTimeLink()).replace(node.url, url));
   await until(
     'signed in, with a worker',

@@ -46,6 +46,11 @@ beforeAll(async () => {
   // Nodes compute waveforms after uploads, one song after another.
   for (const id of songs)
     await until('its waveform is known', () => node.api(`/songs/${id}/waveform`).then(() => true, () => false), 60_000);
+  // Home's first shelf and its mixes come from the plays of earlier days.
+  const day = 86_400_000;
+  const heard = songs.filter((_, index) => index % 9 === 0);
+  const plays = heard.flatMap((song, index) => [0, 1, 2].map((again) => ({ song, time: Date.now() - (2 + 12 * index + again) * day })));
+  await node.api('/me/plays', { method: 'POST', body: JSON.stringify({ plays }) });
 }, 900_000);
 afterAll(async () => {
   await browser?.close();
@@ -76,6 +81,12 @@ for (const { locale, colorScheme } of looks) {
     await listen(page);
     await signIn(page, node);
     await play(page, 'far+lights');
+    await page.getByRole('main').getByRole('button', { name: /^(More options for|Más opciones de) / }).first().click();
+    await page.getByRole('menuitem', { name: /radio$/ }).click();
+    const queue = page.locator('.dock').getByRole('button', { name: /^(Queue|Cola)$/ });
+    await queue.click();
+    await page.getByRole('heading', { name: 'Radio' }).waitFor();
+    await page.getByText(/^Radio (started|iniciada)/).waitFor({ state: 'hidden' });
     // Through a link, so that the song plays on.
     const go = async (path: string) => {
       await page.evaluate((href) => {
@@ -85,14 +96,17 @@ for (const { locale, colorScheme } of looks) {
       }, path);
       await page.waitForURL(node.url + path);
     };
+    await go('/');
+    await page.getByRole('button', { name: /^(Don’t ask again|No volver a preguntar)$/ }).dispatchEvent('click');
+    await picture(page, `home_${language}`);
+    await queue.click();
     // The manual is in English; only the README is also in Spanish.
-    const views = language === 'en' ? [['home', '/'], ['search', '/search?q=singularty'], ['network', '/network']] : [['home', '/']];
-    for (const [name, path] of views) {
-      await go(path);
-      await page.locator('main').getByRole('heading').first().waitFor({ state: 'attached' });
-      await picture(page, `${name}_${language}`);
-    }
     if (language === 'en') {
+      for (const [name, path] of [['search', '/search?q=singularty'], ['network', '/network']]) {
+        await go(path);
+        await page.locator('main').getByRole('heading').first().waitFor({ state: 'attached' });
+        await picture(page, `${name}_en`);
+      }
       await go('/playlists');
       await page.getByRole('link', { name: 'New smart playlist' }).click();
       await page.getByRole('button', { name: 'Not played this year', exact: true }).click();

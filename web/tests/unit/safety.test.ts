@@ -2,25 +2,93 @@
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { trashGroups } from '../../src/admin/trash_groups';
-import { acceptChanges, type FolderCard } from '../../src/api/safety';
+import { acceptChanges, type Finding, type FolderCard, type FolderStatus } from '../../src/api/safety';
 import type { TrashEntry } from '../../src/api/trash';
 import { speak } from '../../src/i18n/index.svelte';
 import { alerts, refreshAlerts, setAlerts } from '../../src/safety/alerts.svelte';
-import { backupShare, folderRemarks, folderStatus, nodeStatus, timeLeft } from '../../src/safety/wording';
+import { Dismissed } from '../../src/safety/dismissed.svelte';
+import {
+  backupShare,
+  deletedState,
+  folderRemarks,
+  folderStatus,
+  nodeStatus,
+  restoreAtOptions,
+  timeLeft,
+} from '../../src/safety/wording';
 
 beforeAll(async () => {
   vi.stubGlobal('document', { documentElement: {} });
   await speak('en');
 });
-afterEach(() => void vi.unstubAllGlobals());
+afterEach(() => void vi.unstubAllGlobals().unstubAllEnvs());
 
 const respond = (json: object, status = 200) => new Response(JSON.stringify(json), { status });
+
+it('hides a dismissed alert from that user until it is new or worse', () => {
+  const stored = new Map<string, string>([['kadenza.dismissed.bob', '[null]']]);
+  vi.stubGlobal('localStorage', { getItem: stored.get.bind(stored), setItem: stored.set.bind(stored) });
+  const alert: Finding = {
+    check: 'folder',
+    severity: 'warning',
+    detail: '',
+    id: 'a',
+    since: '1',
+    files: 8,
+    albums: ['Tides'],
+  };
+  new Dismissed('ana').set([alert]);
+  const hides = (change: Partial<Finding>) => new Dismissed('ana').hides({ ...alert, ...change });
+  expect(hides({ detail: 'for 31 minutes', files: 7 })).toBe(true);
+  const news: Partial<Finding>[] = [
+    { id: 'b' },
+    { since: '2' },
+    { severity: 'error' },
+    { files: 9 },
+    { albums: ['Dunes'] },
+  ];
+  expect(news.filter(hides)).toEqual([]);
+  expect(new Dismissed('bob').hides(alert)).toBe(false);
+});
+
+it.each([
+  ['America/New_York', '-04:00'],
+  ['Asia/Kolkata', '+05:30'],
+])('suggests a time to restore that the backup reaches, in %s', (zone, offset) => {
+  vi.stubEnv('TZ', zone);
+  const now = new Date(2026, 2, 14, 18, 30).getTime();
+  expect(restoreAtOptions('2025-06-01T00:00:00Z', now)).toBe(
+    `--at "2026-03-13T18:30:00${offset}" --to restored-2026-03-13`,
+  );
+  expect(restoreAtOptions(new Date(2026, 2, 14, 9, 5, 30).toISOString(), now)).toContain(
+    `"2026-03-14T09:06:00${offset}"`,
+  );
+});
 
 describe('the cards', () => {
   const folder = (more: Partial<FolderCard>): FolderCard => ({
     ...{ id: 'f', path: '/music', node: 'desk', owner: 'ana', local: true, online: true },
     ...{ verdict: 'in_progress', bytes: 1000, bytes_left: 1000 },
     ...more,
+  });
+
+  it('tell a removed folder from a new one, and a paused backup from a stuck one', () => {
+    expect(folderStatus(folder({ verdict: undefined, removed: true })).text).toBe('No longer read');
+    expect(folderStatus(folder({ verdict: 'stuck', causes: ['paused'] })).text).toBe('Backup paused');
+  });
+
+  it('promise deleted files only if all have a known copy', () => {
+    const state = (deleted: number, unknown: number, missing: number, replaced = 0) => {
+      const coverage = { deleted: { files: deleted }, unknown: { files: unknown }, missing: { files: missing } };
+      return deletedState(folder({ deleted: 8 }), { coverage, replaced } as FolderStatus);
+    };
+    expect(state(1, 20, 0)).toContain('while a node is offline');
+    expect(state(8, 20, 0, 7)).toContain('while a node is offline');
+    expect([state(8, 20, 0), state(7, 0, 1), state(0, 0, 8)]).toEqual([
+      'in the backup',
+      'some have no copy',
+      'no copy',
+    ]);
   });
 
   it('show 100 % only when the backup is complete, and nothing when it cannot be counted', () => {
