@@ -18,6 +18,7 @@ groups:
           summary: "{{ $labels.instance }} reaches no other node. Run kadenza doctor there."
       - alert: KadenzaSongsLost
         expr: max(kadenza_health_lost_songs) > 0
+        for: 30m
         annotations:
           summary: "No node has a copy of {{ $value }} songs. Run kadenza health to list them."
       - alert: KadenzaSongsUnavailable

@@ -19,7 +19,7 @@ services:
     <<: *node
     command: [serve, --name, one, --advertise, "one:4748", --public-url, "https://localhost:4747"]
     ports: ["4747:4747"]
-    # To read a collection in place, add "/path/to/music:/music:ro" here and "--folder, /music" to the command.
+    # To read a collection in place, mount it as node/compose.yaml does, and add "--folder, /music" to the command.
     volumes: ["one:/var/lib/kadenza"]
   two:
     <<: *member

@@ -24,9 +24,15 @@ services:
       # Behind a reverse proxy: its address or network, such as 172.16.0.0/12.
       KADENZA_TRUSTED_PROXIES: ""
       # An Apprise URL that is told when music is at risk, such as ntfys://ntfy.example/my-topic.
+      # Write each $ twice (pa$$word), also within quotes, or Compose cuts the password there.
       KADENZA_NOTIFY: ""
     volumes:
-      - /path/to/music:/music:ro
+      - type: bind
+        source: /path/to/music
+        target: /music
+        read_only: true  # false for a restore
+        # A mistyped path is an error, instead of a new empty folder.
+        bind: {create_host_path: false}
       - data:/var/lib/kadenza
     ports:
       - 4747:4747

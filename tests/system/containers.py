@@ -96,9 +96,11 @@ class Engine:
         for path in self.service["tmpfs"]:
             words += ["--perms", "1777", "--tmpfs", path]
         for volume in self.service["volumes"]:
-            source, target, *mode = volume.split(":")
-            words += ["--ro-bind" if mode == ["ro"] else "--bind",
-                      source if source.startswith("/") else self.volume(source, target), target]
+            if isinstance(volume, dict):
+                words += ["--ro-bind" if volume["read_only"] else "--bind", volume["source"], volume["target"]]
+            else:
+                source, target = volume.split(":")
+                words += ["--bind", source if source.startswith("/") else self.volume(source, target), target]
         return [*words, "--remount-ro", "/"]
 
     def launch(self, service):

@@ -179,7 +179,7 @@ def test_two_friends_run_the_compose_file(internet, new_engine, stack):
     wait_until(inbox.unread, "Ana is notified", 300)
     assert inbox.next()[0] == "Kadenza on attic: Damaged files in /music"
     shutil.rmtree(anas_music / "Tides")
-    ana.up(shipped_service(anas_edits | {":/music:ro": ":/music"}, **anas_settings))
+    ana.up(shipped_service(anas_edits | {"true  # false for a restore": "false"}, **anas_settings))
     wait_until(lambda: re.search(r"cellar +\S+ +online", ana.kadenza(*NETWORK).stdout), "Bob is back", 120)
     ana.kadenza(*RESTORE)
     assert {name: (anas_music / name).read_bytes() for name in anas_songs} == anas_songs
