@@ -39,6 +39,19 @@ def wait_until(condition, what, seconds=60):
         pause = min(pause * 1.4, LONGEST_PAUSE)
 
 
+def of_existing(read, paths):
+    """{path: read(path)}, without the files that a running node has renamed or removed since they were listed."""
+    found = {}
+    for path in paths:
+        with contextlib.suppress(FileNotFoundError):
+            found[path] = read(path)
+    return found
+
+
+def size_of(paths):
+    return sum(of_existing(os.path.getsize, paths).values())
+
+
 def own_ports():
     """Each process that runs tests beside others (pytest-xdist) has its own."""
     count = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", 1))

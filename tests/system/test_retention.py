@@ -11,6 +11,7 @@ from random import Random
 import pytest
 from kadenza import BINARY
 from retention import habit_steps, machine_steps, scenarios, steps  # noqa: F401 (importing registers the steps)
+from retention.careless import run_careless
 from retention.model import RETENTION_DAYS
 from retention.pool import pool
 from retention.run import Run
@@ -126,6 +127,18 @@ def test_a_replaced_machine_loses_nothing(world, seed):
         scenarios.replace_after_retag(run, random)
     finally:
         print(*run.log, *run.state(), sep="\n")
+
+
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(2, 16))])
+def test_a_friend_outlasts_a_careless_user(world, seed):
+    run_careless(world, Random(seed), nodes=2 + seed % 2)
+
+
+@pytest.mark.timeout(900)
+def test_without_an_attic_a_careless_user_loses_files(world):
+    with pytest.raises(AssertionError, match="the friend's disk has lost"):
+        run_careless(world, Random(0), "--attic-days", 0)
 
 
 @pytest.mark.timeout(1800, func_only=True)

@@ -49,6 +49,7 @@ class Folder:
     latest: dict = dataclasses.field(default_factory=dict)  # the same, with deleted files, and good ones for suspects
     history: set = dataclasses.field(default_factory=set)  # each (path, file) that the file list may still have
     unscanned: set = dataclasses.field(default_factory=set)  # files written or deleted since the last complete scan
+    scanned_on: dict = dataclasses.field(default_factory=dict)  # file: the day of the last scan that saw it come or go
     ever: set = dataclasses.field(default_factory=set)  # each (path, file) that it has had
     suspect: dict = dataclasses.field(default_factory=dict)  # path of a damaged file: the good one
     doubtful: set = dataclasses.field(default_factory=set)  # overwritten paths, which the node may find suspect or not
@@ -320,13 +321,14 @@ class Model:
                 claim.audio_until != math.inf if claim.song else claim.folder == name and claim.until != math.inf))
 
     def _changed(self, name, file):
-        """A deletion releases nothing, unless one scan sees it together with a retag at another path."""
+        """A deletion releases nothing, unless scans see a retag at another path within a day: that is a move."""
         folder = self.folders[name]
         folder.unscanned.add(file)
         folder.follow_moves()
-        gone = folder.unscanned & folder.gone()
+        recent = folder.unscanned | {one for one, day in folder.scanned_on.items() if self.day - day <= 1}
+        gone = recent & folder.gone()
         for old in gone:
-            if old.track and any(map(old.is_version_of, folder.unscanned - gone)):
+            if old.track and any(map(old.is_version_of, recent - gone)):
                 self.release_from_folder(name, old)
 
     def disk_died(self, name):
@@ -336,7 +338,9 @@ class Model:
         folder.suspect.clear()
 
     def scanned(self, name):
-        self.folders[name].unscanned.clear()
+        folder = self.folders[name]
+        folder.scanned_on |= dict.fromkeys(folder.unscanned, self.day)
+        folder.unscanned.clear()
 
     def release_from_folder(self, name, file):
         kept = self.folders[name].kept()
@@ -378,7 +382,10 @@ class Model:
         """Gives up the deleted paths, which for the node include those that it has not seen come back."""
         folder = self.folders[name]
         seen = {path for path, file in folder.present.items() if file not in folder.unscanned}
-        for file in folder.gone():
+        # To the node, a companion that has moved away from all music is deleted.
+        strays = {file for path, file in folder.present.items()
+                  if not file.audio and path.split("/")[0] not in folder.albums()}
+        for file in folder.gone() | strays:
             self.release_from_folder(name, file)
         self.give_up(name, {file for path, file in folder.history if path not in seen} & folder.gone())
 

@@ -128,6 +128,7 @@ class Run:
             wait_for_none(lambda: not self.world.has_holds(), "the feature level rises")
             self.model.claims = self.claims()
             self.model.has_holds = True
+            self.world.backed_up_before_holds = set(self.world.backups)
             for node in self.world.nodes:
                 node.disk.must_add = True  # for the companions
                 self.model.folders[node.name].backup.clear()
@@ -160,7 +161,8 @@ class Run:
             yield from self.world.restored(reader, "folder", "restore", source.disk.id, "--originals").values()
             reader = None
         if source.disk.id and any(is_wanted(file) for _, file in folder.history):
-            yield from self.world.restored(node, "folder", "restore", source.disk.id).values()
+            options = ["--replaced"] * (node.binary == BINARY)
+            yield from self.world.restored(node, "folder", "restore", source.disk.id, *options).values()
         if source.disk.id and reader and any(is_wanted(file) for _, file in folder.history):
             yield from self.world.restored(reader, "folder", "restore", source.disk.id, "--originals").values()
 
@@ -242,10 +244,14 @@ class Run:
 
     def kept_by_outdated_replicas(self):
         """A file that a replica had in place of an expired song's later one begins another 30 days as `unlisted`.
-        If the replica is two retags behind when the old tags expire, they become an alternate."""
+        If the replica is two retags behind when the old tags expire, they become an alternate. And if a song's
+        file was lost before its backup, the replicas keep its earlier one."""
         node = self.world.nodes[0]
-        alternates = {file for _, *others in listing(node).values() for file in others}
+        songs, stored = listing(node).values(), files_of(self.world.stored())
+        alternates = {file for _, *others in songs for file in others}
+        lost = {file for file, *_ in songs} - stored
         return ({pool()[one["hash"]] for one in trash(node) if one["cause"] == "unlisted"} |
+                {file for file in stored if any(map(file.is_version_of, lost))} |
                 {file for file in alternates for folder in self.model.folders.values() if len(folder.retags(file)) > 1})
 
     def check_freed(self, files, or_outdated=False):

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from cluster import Cluster, Partition, base32, id_of, live_contacts, usable_members
 from hosts import faketime
-from kadenza import BINARY, wait_until
+from kadenza import BINARY, size_of, wait_until
 
 HOLDS_LEVEL = 8
 DAY_MS = 86_400_000
@@ -208,6 +208,7 @@ class World(Cluster):
         self.full = []  # the nodes that have no space left
         self.common_options = [*SHORT_GRACE, "--threads", "1"]
         self.backups = {}  # node: its archive, the id that its folder had, and those of the other nodes
+        self.backed_up_before_holds = set()  # the nodes whose archived folder has no companions yet
         self._partition = contextlib.ExitStack()
 
     def _new_machine(self, options, binary):
@@ -286,6 +287,7 @@ class World(Cluster):
     def back_up(self, node):
         """As docs/operations/nodes.md says. tar exits with 1 if a running node changes a file."""
         archive = node.home / "backup.tar"
+        self.backed_up_before_holds.discard(node)
         left_out = ["library.db*", "search", "cache", "transcodes", "invitations", "account-invitations", "ballast"]
         result = subprocess.run(["tar", "--create", "--file", archive, "--directory", node.data,
                                  *(f"--exclude=./{name}" for name in left_out), "."], capture_output=True)
@@ -299,13 +301,13 @@ class World(Cluster):
         shutil.rmtree(node.data)
         node.data.mkdir(0o700)
         subprocess.run(["tar", "--extract", "--file", archive, "--directory", node.data], check=True)
-        if known and not node.stores and not known & set(map(id_of, self.others(node))):
+        if known and not known & set(map(id_of, self.others(node))):
             self.copy_cluster_document(node)
         self.start(node)
         self.connect()
         if folder not in (None, node.disk.id):
             wait_for_none(lambda: not control(node, "folder.remove", folder=folder, forget=True), "it is forgotten")
-        node.disk.must_add = folder != node.disk.id
+        node.disk.must_add = folder != node.disk.id or node in self.backed_up_before_holds
 
     def copy_cluster_document(self, node):
         """As its log advises a stopped node that knows only members that have been replaced since."""
@@ -324,7 +326,7 @@ class World(Cluster):
         """Their capacity becomes what they store."""
         for node in nodes:
             self.stop(node)
-            node.options += ["--capacity", str(1 + sum(blob.stat().st_size for blob in node.blobs().values()))]
+            node.options += ["--capacity", str(1 + size_of(node.blobs().values()))]
         self.full = nodes
         self.start(*nodes)
         self.connect()
@@ -396,6 +398,9 @@ class World(Cluster):
         for node in nodes:
             self.stop(node)
         uptimes = {node: uptime_ms(node, add=days * DAY_MS) for node in nodes}
+        for clock in (node.data / "blobs/attic/running-seconds" for node in nodes):
+            if clock.exists():
+                clock.write_text(str(int(clock.read_text()) + days * DAY_MS // 1000))
         self.day += days
         self.start(*nodes)
         self.connect()

@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""A friend's audio disk alone gives a folder back, with `kadenza rescue` or with the shell lines on that disk."""
+import contextlib
+import hashlib
+import json
+import os
+import shutil
+import subprocess
+import types
+
+import pytest
+from attics import Friends, song
+from disks import run_or_skip
+from kadenza import run_cli
+from retention.pool import digest
+from retention.world import World, tree
+
+ODD_NAMES = [" lead/trail .txt", " lead/back\\n$(touch x) %s *.txt", " lead/two\nlines.txt", " lead/-caf\udce9.txt",
+             " lead/" + "Я" * 120 + ".txt"]
+
+
+@pytest.fixture(scope="module")
+def past(new_module_node, tmp_path_factory):
+    with contextlib.closing(World(new_module_node, tmp_path_factory.mktemp("world"))) as world:
+        friends = Friends(world)
+        ana, bob = friends.ana, friends.bob
+        friends.write({" lead/4.flac": song(4), " lead/empty.txt": b"", "Moved/5.flac": song(5),
+                       **{name: os.fsencode(name) for name in ODD_NAMES}})
+        before, then = tree(ana.disk.root), world.moment()
+        bob.stored(song(7))
+        (ana.disk.root / "Moved").rename(ana.disk.root / "Renamed")
+        friends.write({"Kept/3.flac": song(3, genre="Other")})
+        friends.prune("Tides", also=[song(3)])
+        for node in (ana, bob):
+            world.stop(node)
+    return types.SimpleNamespace(bob=bob, root=ana.disk.root, id=ana.disk.id, name=f"{ana.name}-Music", before=before,
+                                 then=f"{then:.3f}")
+
+
+@pytest.fixture
+def disk(past, tmp_path):
+    return shutil.copytree(past.bob.data / "blobs", tmp_path / "disk")
+
+
+@contextlib.contextmanager
+def read_only(folder):
+    run_or_skip("mount", "--bind", "-o", "ro", folder, folder)
+    try:
+        yield
+    finally:
+        subprocess.run(["umount", folder], check=True)
+
+
+def rescue(target, *arguments, expect=0):
+    result = run_cli("rescue", *arguments, "--to", target, "--json", env={"HOME": str(target.parent)})
+    assert result.returncode == expect, result.stdout + result.stderr
+    return json.loads(result.stdout)
+
+
+def run_readme(disk, **variables):
+    lines = [line for line in (disk / "README.txt").read_text().splitlines() if line.startswith("    ")]
+    result = subprocess.run(["sh", "-c", "\n".join(lines)], cwd=disk, capture_output=True,
+                            env={"PATH": "/usr/bin:/bin", **variables})
+    assert not result.stderr
+    return result.stdout
+
+
+def test_a_read_only_disk_gives_the_folder_back(past, disk, tmp_path):
+    target = tmp_path / "out"
+    with read_only(disk):
+        first = rescue(target, disk)
+        assert not run_readme(disk, ID=past.id, TO=tmp_path / "shell")
+    for copy in (target / past.name, tmp_path / "shell"):
+        subprocess.run(["diff", "-r", past.root, copy], check=True)
+        assert int((copy / "Kept/3.flac").stat().st_mtime) == int((past.root / "Kept/3.flac").stat().st_mtime)
+    assert tree(target / f"{past.name}.deleted") == {path: one for path, one in past.before.items() if "Tides" in path}
+    assert tree(target / "uploads") == {"Ana/Tides/07 Song 7.flac": song(7)}
+    again = rescue(target, tmp_path, "--all-versions")
+    assert again["present"] == first["restored"]
+    assert list(tree(target / f"{past.name}.versions").values()) == [song(3)]
+
+
+def test_both_go_back_in_time(past, disk, tmp_path):
+    rescue(tmp_path / "out", disk, "--at", f"@{past.then}")
+    run_readme(disk, ID=past.id, TO=tmp_path / "shell", AT=past.then)
+    assert tree(tmp_path / "out" / past.name) == tree(tmp_path / "shell") == past.before
+
+
+def test_what_one_disk_lacks_is_listed_and_taken_from_another(past, disk, tmp_path):
+    next(disk.glob(f"objects/*/{digest(song(4))}")).unlink()
+    next(disk.glob(f"objects/*/{digest(song(5))}")).write_bytes(song(5)[::-1])
+    problems = rescue(tmp_path / "out", disk, expect=1)["problems"]
+    assert {one["path"] for one in problems} == {f"{past.name}/ lead/4.flac", f"{past.name}/Renamed/5.flac"}
+    assert run_readme(disk, ID=past.id, TO=tmp_path / "shell") == b"Not restored:  lead/4.flac\n"
+    rescue(tmp_path / "out", disk, past.bob.data)
+    assert tree(tmp_path / "out" / past.name) == tree(past.root)
+
+
+def test_a_bad_line_costs_only_itself_and_none_leads_outside(past, disk, tmp_path):
+    file = disk / f"journals/{past.id}.txt"
+    text = bytes(100_000) + file.read_bytes().replace(b"lead/4.flac", b"lead/6.flac")
+    for path in ("../../escaped", "a/../../../escaped", "\\0056\\0056/escaped", ".\\0000./escaped"):
+        rest = f"5 0 {digest(song(5))} {len(song(5))} 5000000000 0 {path}"
+        text += f"{hashlib.sha256(rest.encode()).hexdigest()[:8]} {rest}\n".encode()
+    file.write_bytes(text + text[100_000:100_040])
+    assert rescue(tmp_path / "a/out", disk, expect=1)["damaged_lines"] >= 6
+    run_readme(disk, ID=past.id, TO=tmp_path / "a/shell")
+    rest = {path: content for path, content in tree(past.root).items() if path != " lead/4.flac"}
+    assert tree(tmp_path / "a/out" / past.name) == tree(tmp_path / "a/shell") == rest
+    assert song(4) in tree(tmp_path / "a/out/uploads").values()
+    assert not list(tmp_path.rglob("escaped"))
+
+
+@pytest.mark.parametrize("name", ["a." + "x" * 253, "я" * 116 + "." + "y" * 22], ids=["extension", "both"])
+def test_earlier_versions_of_files_with_the_longest_names_are_written(past, disk, tmp_path, name):
+    with (disk / f"journals/{past.id}.txt").open("a") as journal:
+        for since, until, content in ((5, 6, song(7)), (6, 0, song(4))):
+            rest = f"{since} {until} {digest(content)} {len(content)} 5000000000 0 Long/{name}"
+            journal.write(f"{hashlib.sha256(rest.encode()).hexdigest()[:8]} {rest}\n")
+    rescue(tmp_path / "out", disk, "--all-versions")
+    assert list(tree(tmp_path / "out" / f"{past.name}.versions/Long").values()) == [song(7)]
+
+
+def test_mistakes_get_advice(past, tmp_path):
+    assert "objects" in json.dumps(rescue(tmp_path / "out", past.root, expect=1))
+    with read_only(past.bob.data):
+        result = past.bob.cli("serve", "--data", past.bob.data, "--standalone", "--http", "127.0.0.1:0")
+    assert result.returncode != 0 and "kadenza rescue" in result.stderr
