@@ -153,9 +153,11 @@ def personal_differences(node, served, app_password):
 def flags(node, *words):
     """{command: flags} of a command and all below it, from their help."""
     text = command(node, *words, "--help").stdout
+    if "--help-all" in text:
+        text = command(node, *words, "--help-all").stdout
     found = {" ".join(["kadenza", *words]): sorted(
         flag for names in re.findall(r"^  (-[-\w]+(?:, ?-[-\w]+)*)", text, re.M) for flag in re.split(", ?", names))}
-    for name in re.findall(r"^  ([a-z][-a-z]*) ", text.partition("\nCommands:\n")[2].partition("\n\n")[0], re.M):
+    for name in re.findall(r"^  ([a-z][-a-z]*)  ", text, re.M):
         found |= flags(node, *words, name)
     return found
 

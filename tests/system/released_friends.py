@@ -8,13 +8,13 @@ import time
 
 import compatibility
 from fixtures import collection, mp3
-from kadenza import wait_until
+from kadenza import size_of, wait_until
 from machines import wait_connected
 from released_member import MOUNT
 from released_pair import digests, music_of, set_times, started_pair, wait_analysed, write_archive
 from test_folder_backup import add, status, wait_backed_up
 from test_folders import folder, write_album
-from test_restoring import interrupted_restore, size_of
+from test_restoring import interrupted_restore
 
 MUSIC = f"{MOUNT}/Music"
 OVERWRITTEN = "Ana/Tides/01.mp3"

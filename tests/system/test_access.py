@@ -199,6 +199,9 @@ ROUTES = {
     "POST /folders/scan": (admins(202), plain),
     "GET /folders/{id}/changes": (admins(404), lambda w, u: call("none")),
     "POST /folders/{id}/accept": (admins(404), lambda w, u: call("none", json={"paths_base32": ["me"]})),
+    "GET /folders/{id}/controls": (admins(404), lambda w, u: call("none")),
+    "PATCH /folders/{id}/controls": (admins(404), lambda w, u: call("none", json={"browsable": True})),
+    "POST /folders/{id}/verify": (admins(404), lambda w, u: call("none")),
     "GET /problems": (admins(200), plain),
     "GET /safety": (admins(200), plain),
 

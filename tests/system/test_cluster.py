@@ -13,7 +13,7 @@ import pytest
 import requests
 from cluster import (QUORUM, REPLICAS, Cluster, Stopped, at_node, base32, id_of, raw_id,
                      upload_at_once, wait_held)
-from kadenza import assert_problem, free_port, run_cli, wait_until
+from kadenza import assert_problem, free_port, run_cli, size_of, wait_until
 
 STAND_INS = 1  # a holder that was slow has one beside it for a while
 
@@ -189,7 +189,7 @@ def test_an_upload_over_a_slow_line_keeps_its_song_until_it_is_stored(cluster, n
 
 def staged_bytes(node):
     """Of songs that the node is receiving."""
-    return sum(path.stat().st_size for path in (node.data / "blobs" / "staging").iterdir())
+    return size_of((node.data / "blobs" / "staging").iterdir())
 
 
 def test_a_song_whose_copies_are_all_lost_gives_way_to_a_new_upload(cluster, next_tune):

@@ -11,7 +11,7 @@ import pytest
 from cluster import Cluster
 from fixtures import collection, formats
 from fixtures.collection import add_frames, albums, cover, legacy_track, picture, retag, songs, track
-from kadenza import assert_problem
+from kadenza import assert_problem, wait_until
 from mutagen import id3
 
 
@@ -280,13 +280,16 @@ def test_a_second_run_asks_the_replicas_of_songs_that_are_elsewhere(new_node, tm
     first, entry = cluster.nodes[:2]  # the first one keeps copies of what it uploaded
     stored = [file["song"] for file in first.cli_json("upload", tmp_path)["files"]]
     cluster.wait_replicated(stored)
-    for node in cluster.nodes:  # while any node runs, repair may make another copy
+    for node in (entry, *cluster.others(entry)):  # while any node runs, repair may make another copy
         node.stop()
     lost = next(song for song in stored if not entry.holds(song))
     for node in cluster.holders(lost):
         node.blobs()[lost["audio_hash"]].unlink()
-    for node in cluster.nodes:
-        node.start()
+    # Nodes that start first take themselves for the whole cluster and copy every song, so the entry node comes last.
+    for node in [node.launch() for node in cluster.others(entry)]:
+        wait_until(node.is_ready, "the node is back")
+    cluster.wait_complete(cluster.others(entry))
+    entry.start()
     cluster.wait_complete()
     assert not cluster.holders(lost)
     again = entry.cli("upload", tmp_path, "--json", env={"XDG_STATE_HOME": str(first.home / "state")})

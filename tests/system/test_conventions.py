@@ -8,7 +8,8 @@ from kadenza import run_cli, wait_until
 
 
 @pytest.mark.parametrize("words, meant", [(["serch", "x"], "search"), (["cluster", "invte"], "invite"),
-                                          (["serve", "--standalon"], "--standalone")])
+                                          (["serve", "--standalon"], "--standalone"), (["restore"], "folder restore"),
+                                          (["invite"], "cluster invite")])
 def test_a_mistyped_word_gets_a_suggestion(node, words, meant):
     result = node.cli(*words)
     assert result.returncode == 2 and f"Did you mean “{meant}”?" in result.stderr
@@ -19,7 +20,7 @@ def test_an_unlike_word_gets_none(node):
 
 
 def test_help_states_ranges_in_words(node):
-    text = node.cli("serve", "--help").stdout
+    text = node.cli("serve", "--help-all").stdout
     assert "(1 to 256)" in text and "UINT" not in text and "FILE:FILE" not in text
 
 

@@ -140,6 +140,33 @@ def test_damage_is_repaired_or_accepted_and_a_restore_goes_back(new_node, tmp_pa
         folder(ben, "restore", music, "--at", wrong, expect=2)
 
 
+def test_files_that_become_unreadable_are_reported_and_keep_their_backup(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    ben, ana = cluster.add(), cluster.add(start=False)
+    if os.geteuid() == 0:
+        dropped = "-dac_override,-dac_read_search"
+        ana.command_prefix = ["setpriv", f"--bounding-set={dropped}", f"--inh-caps={dropped}"]
+    ana.start()
+    cluster.wait_complete()
+    song, _ = write_album(music, "One", 0)
+    (log := song.with_name("rip.log")).write_text("no errors")
+    before = tree(music)
+    add(ana, music)
+    wait_backed_up(ana)
+
+    for file in (song, log):
+        file.chmod(0)
+    folder(ana, "scan")
+    wait_until(lambda: causes(ana) == ["unreadable"] and coverage(ana) == {"exact": 3}, "status reports them")
+    wait_until(lambda: "Ana/One/01.mp3, Ana/One/rip.log" in said(ana, "doctor"), "doctor names them")
+    folder(ben, "restore", music, "--to", tmp_path / "out")
+    assert tree(tmp_path / "out") == before
+
+    for file in (song, log):
+        file.chmod(0o644)
+    wait_backed_up(ana)
+
+
 def test_a_restore_accounts_for_every_file_that_it_does_not_write(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     (song,) = write_album(music, "One", 0, 1)

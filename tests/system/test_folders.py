@@ -203,6 +203,7 @@ def test_another_rip_is_restored_only_on_request(new_node, tmp_path):
     folder(node, "scan")
     assert coverage(node) == {"other_rip": 1, "pending": 1}
     assert folder(node, "restore", "--to", target, expect=1)["failed"] == 1 and tree(target) == tree(music)
+    assert "again with --other-rips" in node.cli("folder", "restore", "--to", target, "--data", node.data).stdout
     assert folder(node, "restore", "--to", target, "--other-rips")["other_rips"] == 1
     assert (target / "Ana" / "One" / "01.mp3").read_bytes() == rip
 

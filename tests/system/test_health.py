@@ -76,3 +76,10 @@ def test_a_node_of_the_second_release_makes_no_song_lost(new_node, next_tune, se
     wait_until(lambda: health(current)["songs"] == 1, "the catalogue has the song")
     assert [node["status"] for node in health(current)["nodes"]] == ["outdated", "online"]
     assert not {"songs_lost", "songs_unavailable"} & set(problems(current))
+
+
+def test_the_metrics_ask_for_no_more_copies_than_there_are_nodes(new_node, next_tune):
+    node = new_node()
+    node.stored(next_tune())
+    assert node.json("/health")["under_replicated"] == 1
+    assert "kadenza_health_under_replicated_songs 0" in node.get("/metrics").text

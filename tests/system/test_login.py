@@ -10,7 +10,7 @@ import stat
 
 import pytest
 import requests
-from kadenza import assert_problem
+from kadenza import assert_problem, of_existing
 
 CLOSED = [("GET", "/songs"), ("POST", "/songs"), ("GET", "/search?q=a"), ("GET", "/albums"), ("GET", "/artists"),
           ("GET", "/genres"), ("GET", "/totals"), ("GET", "/session"), ("DELETE", "/session"), ("POST", "/session/code")]
@@ -56,8 +56,8 @@ def test_nobody_is_refused_before_the_new_token_can_be_read(new_node):
 
 
 def test_the_data_folder_is_the_owner_s_alone(node):
-    for path in [node.data, *node.data.rglob("*")]:
-        assert stat.S_IMODE(path.stat().st_mode) & 0o007 == 0 or node.data != path and \
+    for path, status in of_existing(lambda path: path.stat(), [node.data, *node.data.rglob("*")]).items():
+        assert stat.S_IMODE(status.st_mode) & 0o007 == 0 or node.data != path and \
             stat.S_IMODE(node.data.stat().st_mode) & 0o077 == 0, path
 
 
@@ -67,8 +67,8 @@ def test_a_folder_with_something_in_it_stays_as_open_as_it_was(new_node, tmp_pat
     shared.chmod(0o755)
     node = new_node(data=shared)
     assert stat.S_IMODE(shared.stat().st_mode) == 0o755
-    for path in set(shared.rglob("*")) - {shared / "albums"}:
-        assert stat.S_IMODE(path.stat().st_mode) & 0o077 == 0, path
+    for path, status in of_existing(lambda path: path.stat(), set(shared.rglob("*")) - {shared / "albums"}).items():
+        assert stat.S_IMODE(status.st_mode) & 0o077 == 0, path
     assert node.stop() == 0
 
 

@@ -5,6 +5,7 @@ import time
 from pathlib import Path
 
 import pytest
+from kadenza import size_of
 from retention.pool import digest, flac
 from retention.world import Refused, command, control, items, trash, wait_for_none
 from test_holds import album, back_up, check_restore, hashes, scan, wait_equal
@@ -62,7 +63,7 @@ def test_a_friend_with_a_tenth_to_spare_takes_a_retag_after_one_command(world):
     ben = world.join()
     original, changed = change_audio(ana, "Waves", 20)
     command(ana, "folder", "accept", ana.disk.root)
-    used = sum(blob.stat().st_size for blob in ben.blobs().values())
+    used = size_of(ben.blobs().values())
     restart(world, ben, "--capacity", str(used + sum(map(len, old.values())) // 10))
 
     scan(ana, new := album("Tides", 100, tracks=21, genre="Folk"))
@@ -204,7 +205,7 @@ def test_waiting_songs_take_little_memory(world):
 
     ana, ben = world.join(), world.join()
     back_up(ana, library())
-    before = kilobytes_after_restart("--capacity", str(1 + sum(blob.stat().st_size for blob in ben.blobs().values())))
+    before = kilobytes_after_restart("--capacity", str(1 + size_of(ben.blobs().values())))
     scan(ana, library(genre="Folk"))
     grown = kilobytes_after_restart() - before
     print(f"{before} kB, and {grown} kB more with every song waiting")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""docs/reference/metrics.md and other_metrics.txt list exactly a node's metrics, with their types and labels.
+"""docs/reference/metrics.md lists exactly a node's metrics, with their types and labels.
 
-Dashboards depend on them, so a name in either list stays.
+Dashboards depend on them, so a listed name stays.
 """
 import re
 
@@ -12,10 +12,8 @@ ONLY_WITH_HTTPS = "kadenza_tls_certificate_expiry_timestamp_seconds"
 ONLY_WITH_DOMAIN = "kadenza_domain_certificate_expiry_timestamp_seconds"
 ONLY_WITH_PROBLEMS = {"kadenza_problem_since_timestamp_seconds": ("gauge", {"id", "severity"})}
 REFERENCE = (REPOSITORY / "docs/reference/metrics.md").read_text()
-DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels)))
-              for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", REFERENCE, re.MULTILINE)}
-OTHERS = (REPOSITORY / "tests/system/other_metrics.txt").read_text().splitlines()
-DOCUMENTED |= {name: (kind, set(labels)) for name, kind, *labels in map(str.split, OTHERS)}
+ROWS = re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\| \w.* \|$", REFERENCE, re.MULTILINE)
+DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels))) for name, kind, labels in ROWS}
 
 
 def test_the_reference_matches_a_node(new_node, next_tune, tmp_path):
@@ -38,8 +36,8 @@ def test_the_reference_matches_a_node(new_node, next_tune, tmp_path):
 
 
 def test_the_source_and_the_alerts_name_only_documented_metrics():
-    source = "".join(file.read_text() for file in (REPOSITORY / "src").rglob("*metrics.cpp"))
+    source = "".join(file.read_text() for file in (REPOSITORY / "src/views").glob("*.cpp"))
     alerts = "".join(file.read_text() for file in (REPOSITORY / "packaging").rglob("alerts.yml"))
     named = set(re.findall(r"\bkadenza_\w*[a-z]\b", source + alerts + REFERENCE))
-    assert ONLY_WITH_HTTPS in source
+    assert all(name in source for name in (ONLY_WITH_HTTPS, ONLY_WITH_DOMAIN, *ONLY_WITH_PROBLEMS))
     assert {name.removesuffix("_bucket") for name in named} <= DOCUMENTED.keys()

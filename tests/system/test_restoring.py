@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from cluster import Cluster, invite
 from fixtures import collection
-from kadenza import BINARY, wait_until
+from kadenza import BINARY, size_of, wait_until
 from mutagen.id3 import ID3
 from retention.world import command, control, items, trash, wait_for_none
 from slow_link import add_node, start_cluster
@@ -22,10 +22,6 @@ from test_holds import album, back_up, hashes, scan, upload, wait_equal
 from test_parting import detach
 
 pytestmark = pytest.mark.timeout(600)
-
-
-def size_of(paths):
-    return sum(path.stat().st_size for path in paths)
 
 
 def wait_restored(node):
@@ -156,6 +152,17 @@ def test_files_that_cannot_be_fetched_keep_the_restore_open(world):
     wait_equal(lambda: coverage(ana), {"exact": 3, "missing": 3}, "they count as deleted")
     wait_restored(ana)
     assert "no unfinished restore" in folder(ana, "restore", "--cancel", expect=1)["error"]["detail"]
+
+
+def test_an_open_restore_does_not_delay_the_backup_of_a_friends_equal_files(world):
+    bob, ana = world.join(), world.join()
+    before, during = album("Before", 0), album("During", 10)
+    back_up(ana, before | during | album("Hers", 20))
+    back_up(bob, before)
+    ana.disk.die()
+    world.replace_data(ana, as_successor=True)
+    back_up(bob, during)
+    assert sorted(ana.blobs()) == hashes(before | during)
 
 
 def put_an_older_copy(node, keeps_dates=True):

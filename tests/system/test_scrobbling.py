@@ -2,10 +2,11 @@
 """Plays reach stand-ins for ListenBrainz and Last.fm. Every node runs in a namespace without a route out."""
 import json
 import time
+from pathlib import Path
 
 import pytest
 from fixtures import mp3
-from kadenza import assert_problem, wait_until
+from kadenza import assert_problem, of_existing, wait_until
 from machines import first_node, form_cluster, operate, token_of
 from scrobblers import API_KEY, API_SECRET, SECRETS, TOKEN, Scrobblers
 
@@ -94,7 +95,7 @@ def test_plays_of_apps_and_the_player_survive_an_outage_and_a_crash(hosts, lan, 
     assert services.listens == services.scrobbles == [(TITLE, second) for second in times]
 
     shown = [node.get(path).content for path in ("/scrobbling", "/scrobbling-services", "/me/export", "/metrics")]
-    shown += [file.read_bytes() for file in [node.log_file, *node.data.iterdir()] if file.is_file()]
+    shown += of_existing(Path.read_bytes, filter(Path.is_file, [node.log_file, *node.data.iterdir()])).values()
     assert [secret for secret in SECRETS if any(secret.encode() in content for content in shown)] == []
 
 

@@ -13,7 +13,7 @@ import requests
 import test_music_files
 from cluster import Cluster
 from fixtures import formats
-from kadenza import assert_problem, wait_until
+from kadenza import assert_problem, size_of, wait_until
 from listening import User
 from subsonic import new_app
 
@@ -83,7 +83,7 @@ def noise(path, seconds, *options, rate=44100):
 
 
 def cache_bytes(node):
-    return sum(file.stat().st_size for file in node.data.glob("transcodes/*"))
+    return size_of(node.data.glob("transcodes/*"))
 
 
 @pytest.fixture(scope="module")

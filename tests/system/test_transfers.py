@@ -316,9 +316,21 @@ def test_the_rate_and_the_hours_limit_a_backup(pair, tmp_path):
     assert waiting["verdict"] == "in_progress" and [notice["kind"] for notice in waiting["notices"]] == ["uplink"]
     assert 2.5 * 3600 < waiting["backup"]["seconds_left"] < 5.5 * 3600 and not ben.blobs()
 
-    began = time.monotonic()
+    def sent():
+        return sum(node.way.relayed_bytes for node in pair)
+
+    # Only the transfer is timed: on a busy host, the friend's back-off and fsyncs alone can take as long.
+    began, before = time.monotonic(), sent()
+
+    def has_crossed():
+        nonlocal began
+        now, crossed = time.monotonic(), sent() - before
+        if crossed < CHATTER:
+            began = now
+        return crossed >= size(music)
+
     assert uplink(ana, "set", "--hours", hours(-2, 2), "--hours-rate", "100kB")["current_rate"] == 100_000
+    wait_until(has_crossed, "the file has crossed the link", 120)
+    assert time.monotonic() - began > (size(music) - CHATTER - (256 << 10)) / 100_000
     wait_stored(ben, music)
-    print(f"{size(music) / (time.monotonic() - began):.0f} B/s")
-    assert time.monotonic() - began > (size(music) - (256 << 10)) / 100_000
     assert "hours" not in uplink(ana, "set", "--rate", "unlimited", "--no-hours")

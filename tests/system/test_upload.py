@@ -86,7 +86,7 @@ def test_a_file_that_is_there_is_not_sent_again(new_node, next_tune, tmp_path):
     assert (again["already_there"], again["bytes"]) == (1, 0)
     assert again["files"][0]["song"] == first["files"][0]["song"]
 
-    stored, = (path for path in (node.data / "blobs").rglob("*") if path.is_file() and path.read_bytes() == file.read_bytes())
+    stored, = (path for path in node.blobs().values() if path.read_bytes() == file.read_bytes())
     stored.chmod(0o600)
     with open(stored, "r+b") as audio:
         audio.seek(-1, os.SEEK_END)
