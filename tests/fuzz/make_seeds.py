@@ -138,6 +138,11 @@ def file_lists():
     yield b"A/CD2/1.mp3\n\nA/CD10/Cafe\xcc\x81.mp3\n\nCaf\xe9/x\n\x01\x01\x01\x01\x00\x01\x02\x01\x01\nA/\n\n"
 
 
+def journals():
+    yield b"1000 2000 " + b"a" * 52 + b" 9 7 ff Ana/Uno\\0012/..a/01 Tren.mp3"
+    yield b"node attic\npath /music\\0040\nbegan 1\nlost 2\nevicted 3\nalbum Ana/Uno\npurged\n"
+
+
 def deltas():
     yield b"rs\x02\x36" + b"\x03new" + b"\x4a" + struct.pack(">HH", 100, 5000) + b"\x00"
     yield b"rs\x02\x36" + b"\x54" + struct.pack(">QQ", 0, 10) + b"\x44" + struct.pack(">Q", 1) + b"x\x00"
@@ -154,7 +159,34 @@ def summaries():
            b'"bytes":9,"seconds_left":1.5,"restore_test":{"passed":"2027-01-01T00:00:00Z"},"backed_up_on":["attic"]}')
 
 
-def analyses():
+def names():
+    for text in ("The Björk & Sons, Pt. 2 (2011 Remaster) [feat. Ben]\nAna\nChristmas\n1999-01-02\nHeavy Metal",
+                 "Chapter 3 - Live (Take 2)\nUnknown Artist\nСиница: 20th Deluxe Edition\n\nR&B", "Track 01", "÷"):
+        yield text.encode()
+
+
+def albums():
+    yield b"a\1\1xyTren\na\1\2zySal\nb\0\1xyTren (2011 Remaster)\nb\0\2zySal\nb\0\3pyTrack 03\nc\2\1x\0Tren (Live)"
+
+
+def sound_vectors():
+    yield bytes(range(240)) + bytes(120) + b"\xff" * 120
+
+
+def samples():
+    yield bytes([0, 1]) + struct.pack("<64f", *(step / 64 - 0.5 for step in range(64)))
+    yield bytes([2, 0]) + struct.pack("<4f", 3e38, -3e38, 1e-40, 0)
+
+
+def worker_replies():
+    yield b"\0\1" + struct.pack("<3dI?I", -14, 0.9, 6, 0, False, 120) + bytes(range(120))
+
+
+def catalogue_rows():
+    yield message("kadenza.v1.Song", "song.proto", f"""
+        id: "{"a" * 32}" audio: "{"b" * 32}" cover: "{"c" * 32}" title: "Tren" artist: "Ana" album: "Uno" track: 7
+        genres: "Folk" format: 1 duration_ms: 9000 size: 5 track_gain: -3.5 original_date: "1998" release_types: "ep"
+        amendments {{ field: "title" track: 7 stamp: 9 value: "El tren" }}""")
     yield b"\1\1" + bytes(24) + b"\3abc\0"
     yield b"\1\0\0\1\3cut"
 
@@ -174,8 +206,10 @@ def domain_texts():
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
          "smart_nsp_fuzz": smart_playlists, "transfer_delta_fuzz": deltas, "folder_tree_fuzz": file_lists,
-         "transfer_uplink_fuzz": uplink_policies, "folder_summary_fuzz": summaries, "catalogue_codec_fuzz": analyses,
-         "views_address_range_fuzz": address_ranges,
+         "transfer_uplink_fuzz": uplink_policies, "folder_summary_fuzz": summaries,
+         "catalogue_codec_fuzz": catalogue_rows, "folded_names_fuzz": names, "radio_tags_fuzz": names,
+         "radio_sound_vectors_fuzz": sound_vectors, "media_meters_fuzz": samples, "media_messages_fuzz": worker_replies,
+         "views_address_range_fuzz": address_ranges, "album_groups_fuzz": albums, "journal_fuzz": journals,
          "domain_parsers_fuzz": domain_texts, "import_readers_fuzz": imports,
          "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 

@@ -1,1 +1,3 @@
 kadenza_fuzzer(catalogue_codec_fuzz LINK kadenza_services_catalogue)
+kadenza_fuzzer(folded_names_fuzz LINK kadenza_core)
+kadenza_fuzzer(album_groups_fuzz LINK kadenza_services_catalogue)

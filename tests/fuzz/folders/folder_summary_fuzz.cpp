@@ -17,7 +17,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     } else if (name == "causes" || name == "notices" || name == "backed_up_on") {
       for (const auto& text : value.as_array()) KADENZA_CHECK(text.is_string());
     } else {
-      KADENZA_CHECK(name == "updated" || name == "verdict" ? value.is_string() : value.is_uint64());
+      KADENZA_CHECK(name == "updated" || name == "verdict" || name == "restorable_since" ? value.is_string()
+                                                                                         : value.is_uint64());
     }
   }
   return 0;

@@ -16,6 +16,12 @@ void check_round_trip(const media::Probe& probe) {
   if (!again || again->tags != probe.tags || again->properties != probe.properties) std::abort();
 }
 
+void check_round_trip(const kadenza::core::Analysis& facts) {
+  const auto again = media::decode_facts(media::encode_reply(facts));
+  if (!again || *again != facts || again->sound != facts.sound) std::abort();
+  if (!facts.sound.empty() && facts.sound.size() != kadenza::core::kSoundBytes) std::abort();
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -25,9 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (length && *length > media::kReplyBytesMax) std::abort();
   }
   if (const auto probe = media::decode_probe(bytes)) check_round_trip(*probe);
-  if (const auto facts = media::decode_facts(bytes);
-      facts && media::decode_facts(media::encode_reply(*facts)) != facts)
-    std::abort();
+  if (const auto facts = media::decode_facts(bytes)) check_round_trip(*facts);
   static_cast<void>(media::decode_image(bytes));
   return 0;
 }
