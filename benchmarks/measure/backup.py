@@ -176,7 +176,7 @@ def restore_rows(bench: Any) -> Iterator[Row]:
     music, aside, target = (scratch_folder(bench, name) for name in ("restore", "aside", "target"))
     songs = scaled(RESTORED_FILES)
     write_large_songs(music, songs)
-    owner, _ = two_friends(bench, "restore", "--repair-rate", "1GB")
+    owner, friend = two_friends(bench, "restore", "--repair-rate", "1GB")
     back_up(owner, music)
     music.rename(aside)
 
@@ -192,4 +192,7 @@ def restore_rows(bench: Any) -> Iterator[Row]:
     theirs = speed(lambda: subprocess.run(["cp", "-r", "--reflink=never", aside, target], check=True))
     peer = f"cp -r and sync {number(theirs)}; ratio {ours / theirs:.2f}"
     name = f"restore of {songs:,} files of 10 MB from a friend"
-    yield Row(name, "MB/s", [ours], peer=peer, target="≥ 0.5 × cp", reached=ours >= theirs / 2)
+    yield Row(name, "MB/s", [ours], peer=peer, target="≥ 0.7 × cp", reached=ours >= 0.7 * theirs)
+    ours = speed(lambda: friend.cli("rescue", friend.data, "--to", target, timeout=BACKUP_SECONDS_MAX))
+    yield Row("rescue of those files from the friend's disk", "MB/s", [ours], peer=f"ratio to cp {ours / theirs:.2f}",
+              target="≥ 0.7 × cp", reached=ours >= 0.7 * theirs)

@@ -3,6 +3,7 @@
 import contextlib
 import os
 import shutil
+import signal
 import sqlite3
 import subprocess
 import time
@@ -77,6 +78,15 @@ class Comparison:
         return 100 * (sent_when_idle(self.homes) - before) / self.size
 
 
+def read_bytes(node: HomeNode, counter: str) -> int:
+    """Of all its processes. Linux adds those that have ended to their parent."""
+    total = 0
+    for pid in node.processes():
+        with contextlib.suppress(OSError):
+            total += int(Path(f"/proc/{pid}/io").read_text().split(f"{counter}:")[1].split()[0])
+    return total
+
+
 def beside(values: dict[str, float], convert: Callable[[float], float] = float) -> str:
     return "; ".join(f"{name} {number(convert(value))}" for name, value in values.items())
 
@@ -91,15 +101,34 @@ def traffic_rows(bench: Any) -> Iterator[Row]:
     yield at_most(f"{name}, sent", "%", run.percent_sent_since(before), 102, beside(run.sent))
     for shift, name in ((False, "retag and rename of all files"), (True, "the same with tags that shift the audio")):
         before, stored = run.homes.sent_bytes(), disk_bytes(run.owner.data)
+        run.owner.process.send_signal(signal.SIGSTOP)  # its watcher would give it a head start
         music_files.retag_and_rename(run.music, shift)
         let_settle()
-        folder_seconds(run.owner, "scan")
-        wait_backed_up(run.owner)
+        run.owner.process.send_signal(signal.SIGCONT)
+        took = folder_seconds(run.owner, "scan")[0] + seconds(lambda: wait_backed_up(run.owner))
         sent = run.percent_sent_since(before)
         run.run_tools()
+        yield at_most(f"{name}, time", "s", took, run.times["Syncthing"], beside(run.times))
         yield at_most(f"{name}, sent", "%", sent, 1, beside(run.sent))
         growth = 100 * (disk_bytes(run.owner.data) - stored) / run.size
         yield at_most(f"{name}, growth of the owner's data folder", "%", growth, 1)
+
+
+def read_rows(bench: Any) -> Iterator[Row]:
+    music = scratch_folder(bench, "reads")
+    size = music_files.write_real_songs(music, max(3, scaled(LINK_SONGS)))
+    owner, _ = Homes(bench).start_nodes()
+    os.sync()
+    for path in music_files.files_in(music):
+        with path.open("rb") as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    counters = (("rchar", "read", 3), ("read_bytes", "read from the disk", 1.05))
+    before = [read_bytes(owner, counter) for counter, _, _ in counters]
+    back_up(owner, music)
+    wait_analysed([owner])
+    for (counter, what, limit), start in zip(counters, before):
+        name = f"{what} by the owner to back up and analyse {number(size / 1e6)} MB"
+        yield at_most(name, "×", (read_bytes(owner, counter) - start) / size, limit)
 
 
 def link_rows(bench: Any) -> Iterator[Row]:

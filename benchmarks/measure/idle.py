@@ -9,15 +9,16 @@ from pathlib import Path
 from typing import NamedTuple
 from unittest import mock
 
-from cluster import invite
+from cluster import at_node, invite
 from fixtures import mp3
 from hosts import HTTP_PORT, RPC_PORT, HostNode, Hosts, why_unavailable
-from kadenza import wait_until
+from kadenza import of_existing, wait_until
 from measure.table import Row
 
-SIZES = (5, 20, 60)
+SIZES: tuple[int, ...] = (5, 50)
 SETTLING_SECONDS = 450  # joins are followed by lookups, repair rounds and, within seven minutes, a health check
-MEASURED_SECONDS = 720  # three periods of the routine lookups in the largest cluster, and over two of the dial-backs
+MEASURED_SECONDS = 3600  # the period of the bucket refreshes
+DAY_SECONDS = 86_400
 BYTES_TARGET = 1000
 CONNECTIONS_TARGET = 24
 CPU_TARGET = 0.3
@@ -33,7 +34,7 @@ class Counters(NamedTuple):
 
 def counters(node: HostNode) -> Counters:
     stat = Path(f"/proc/{node.process.pid}/stat").read_text().rpartition(")")[2].split()
-    files = {path: path.stat().st_mtime_ns for path in node.data.rglob("*") if path.is_file()}
+    files = of_existing(lambda path: path.stat().st_mtime_ns, filter(Path.is_file, node.data.rglob("*")))
     cpu_seconds = (int(stat[11]) + int(stat[12])) / os.sysconf("SC_CLK_TCK")
     return Counters(time.monotonic(), node.host.sent_bytes(), cpu_seconds, files)
 
@@ -51,9 +52,17 @@ def counters_after_period(node: HostNode, first: Counters) -> Counters:
     return counters(node)
 
 
+def health_check_bytes(nodes: Sequence[HostNode]) -> int:
+    """What all nodes send for one node's check. Each checks daily, so it is also the daily cost of a node."""
+    before = sum(node.host.sent_bytes() for node in nodes)
+    at_node(nodes[-1], "health").check_returncode()
+    return int(sum(node.host.sent_bytes() for node in nodes) - before)
+
+
 def idle_rows(nodes: Sequence[HostNode], before: Sequence[Counters]) -> Iterator[Row]:
     pairs = [(first, counters_after_period(node, first)) for first, node in zip(before, nodes)]
-    sent = [(last.sent_bytes - first.sent_bytes) / (last.at - first.at) for first, last in pairs]
+    daily = health_check_bytes(nodes) / DAY_SECONDS
+    sent = [daily + (last.sent_bytes - first.sent_bytes) / (last.at - first.at) for first, last in pairs]
     cpu = [100 * (last.cpu_seconds - first.cpu_seconds) / (last.at - first.at) for first, last in pairs]
     written = [len(last.files.items() - first.files.items()) for first, last in pairs]
     figures: list[tuple[str, str, Sequence[float], float]] = [

@@ -36,13 +36,15 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "directories": folders.browsing_rows,
           "backup": backup.first_backup_rows, "backup-status": backup.status_rows, "backup-restore": backup.restore_rows,
           "backup-traffic": backup_costs.traffic_rows, "backup-link": backup_costs.link_rows,
+          "backup-reads": backup_costs.read_rows,
           "backup-seed": backup_costs.seed_rows, "backup-writes": backup_costs.write_rows,
           "backup-album": backup_costs.album_rows, "backup-journey": backup_journey.rows,
           "together": together.rows, "radio": radio.speed_rows, "radio-quality": radio.quality_rows,
           "grouping": radio.grouping_rows}
 OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
                 "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore", "together",
-                "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album", "backup-journey"}
+                "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album", "backup-journey",
+                "backup-reads"}
 PAGE = "docs/reference/benchmarks.md"
 NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 

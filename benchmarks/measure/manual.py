@@ -22,12 +22,13 @@ MAIN_ROWS = (
     ("web", "player: click on a song"),
     ("failover", "failover: stall"),
     ("slow-links", ".* over 5 Mbit/s, time"),
+    ("backup-traffic", "first backup.*time|retag and rename.*(time|sent)"),
     ("backup-restore", "restore of"),
 )
 # The page has one figure for each quantity that a user notices, and few of its variants. ./bench prints them all.
 OMITTED_GROUPS = {"release", "upload", "backup-scan", "lists", "login", "lost-index",
                   "large", "overload", "documents", "scrobble",
-                  "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album"}
+                  "backup-link", "backup-seed", "backup-reads", "backup-writes", "backup-album"}
 OMITTED_ROWS = {
     "import": "import of",
     "analysis": "largest difference",
@@ -46,6 +47,7 @@ OMITTED_ROWS = {
     "relay": ".*(direct|limited)",
     "idle-cluster": ".*(of 20:|files written|of 5: (TCP|CPU))",
     "subsonic": "Subsonic: (search3|getArtists|getAlbumList2|the last|first transcoded|idle)",
+    "backup-traffic": ".*growth",
     "backup-journey": "peak memory",
     "backup-status": "peak memory",
     "together": ".*(move in a queue of 10,|skip in a queue of 1,000)",
