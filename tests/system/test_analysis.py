@@ -6,7 +6,7 @@ import struct
 import pytest
 from cluster import Cluster
 from fixtures import collection
-from kadenza import assert_problem, wait_until
+from kadenza import wait_until
 from mutagen.ogg import OggPage
 from test_folder_versions import wait_backed_up
 from test_folders import folder, wait_song, write_album
@@ -62,13 +62,8 @@ def test_a_flac_with_the_same_md5_and_other_packets_is_decoded(new_node, tmp_pat
     node, whole = new_node(*DEBUG, standalone=True), recording(tmp_path, "flac")
     middle = len(whole) // 2
     assert not facts(node, node.stored(whole, title="Whole", artist="Ana"))["damaged"]
-    for at in range(middle, len(whole) * 7 // 10, 700):
-        answer = node.upload(whole[:at] + bytes(200) + whole[at + 200:], title="Broken", artist="Ben")
-        if answer.ok:
-            break
-        # Where FFmpeg drops many frames around the spot, the upload already finds the damage.
-        assert_problem(answer, 422, "damaged_media")
-    assert facts(node, answer.json()["song"])["damaged"]
+    broken = whole[:middle] + bytes(200) + whole[middle + 200:]
+    assert facts(node, node.stored(broken, title="Broken", artist="Ben"))["damaged"]
 
 
 def test_an_opus_file_with_another_output_gain_is_decoded(new_node, tmp_path):

@@ -33,8 +33,9 @@ constexpr std::int64_t kTimestampMax = std::int64_t{1} << 60;
 
 /// Headers may count the encoder's padding or not: about two frames.
 constexpr double kSlackSeconds = 0.12;
-/// Around one corrupt spot, FFmpeg seldom drops more than three FLAC frames. The analysis reports those.
-constexpr double kFlacGapSeconds = 0.35;
+/// Around one corrupt spot, FFmpeg's parser gives no duration to up to ten FLAC frames, its look-ahead. The
+/// frames' checksums and the analysis report the damage.
+constexpr double kFlacGapSeconds = 1.1;
 
 struct CodecFormat {
   Container container;

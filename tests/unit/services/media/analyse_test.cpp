@@ -44,6 +44,13 @@ TEST_F(MediaTest, DamageIsAFactNotAnError) {
   }
 }
 
+TEST_F(MediaTest, AFlacWithOneCorruptSpotIsAcceptedWithAWarning) {
+  const auto probed = probe("rotten.flac");
+  ASSERT_TRUE(probed.has_value()) << probed.error().detail;
+  EXPECT_TRUE(probed->packets.has_bad_checksum);
+  EXPECT_FALSE(probed->warnings.empty());
+}
+
 TEST_F(MediaTest, VerificationDecodesEverythingAndChecksAFlacsMd5) {
   const auto problem = [this](const char* name) {
     const auto file = open_file(fixture(name));

@@ -26,7 +26,7 @@ INSTANTIATE_TEST_SUITE_P(All, CutTest,
                                            "cut-aac.m4a", "cut-alac.m4a", "cut-tone.wav", "cut-tone.aiff",
                                            "short-tone.flac", "short-tone.ogg", "short-tone.opus",
                                            "short-aac.m4a", "short-alac.m4a", "short-tone.wav",
-                                           "short-tone.aiff", "rotten.flac", "huge.flac", "huge.wav",
+                                           "short-tone.aiff", "scrambled.flac", "huge.flac", "huge.wav",
                                            "nested.m4a"),
                          [](const auto& instance) {
                            std::string name = instance.param;
