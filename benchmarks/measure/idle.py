@@ -34,7 +34,7 @@ class Counters(NamedTuple):
 
 def counters(node: HostNode) -> Counters:
     stat = Path(f"/proc/{node.process.pid}/stat").read_text().rpartition(")")[2].split()
-    files = of_existing(lambda path: path.stat().st_mtime_ns, filter(Path.is_file, node.data.rglob("*")))
+    files = of_existing(lambda path: path.stat().st_mtime_ns, node.data_files())
     cpu_seconds = (int(stat[11]) + int(stat[12])) / os.sysconf("SC_CLK_TCK")
     return Counters(time.monotonic(), node.host.sent_bytes(), cpu_seconds, files)
 

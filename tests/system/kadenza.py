@@ -183,6 +183,10 @@ class Node:
                         total += int(line.split()[1])
         return total / 1000
 
+    def data_files(self):
+        """The regular files of its data folder. `rglob` would fail on a directory that the node has just removed."""
+        return [path for folder, _, names in os.walk(self.data) for name in names if (path := Path(folder, name)).is_file()]
+
     def blobs(self):
         """{digest: path} of the audio files in its store."""
         return {name: Path(folder, name) for folder, _, names in os.walk(self.data / "blobs" / "objects") for name in names}

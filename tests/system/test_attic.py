@@ -39,7 +39,7 @@ def test_a_pruned_album_and_old_tags_come_back_for_a_year(friends):
     world.start(bob)
     world.pass_days(2)
     wait_until(lambda: not attic(bob), "the year is over")
-    assert "from the attic; reason: age" in bob.log()
+    wait_until(lambda: "from the attic; reason: age" in bob.log(), "it is logged")
 
 
 def test_a_forgotten_folder_is_found_by_its_path_also_after_it_is_added_again(friends):
@@ -193,7 +193,7 @@ def test_a_nearly_full_disk_keeps_recent_music_but_no_old_tags(world, new_disk):
     wait_until(lambda: set(attic(friends.bob)) == gone, "the old tags are evicted")
     world.pass_days(31)
     wait_until(lambda: not attic(friends.bob), "the rest is evicted")
-    assert "reason: low_space" in friends.bob.log()
+    wait_until(lambda: "reason: low_space" in friends.bob.log(), "it is logged")
 
 
 def test_a_drain_reports_the_attic(world):

@@ -10,7 +10,7 @@ import subprocess
 
 from cluster import Cluster
 from fixtures import collection
-from kadenza import wait_until
+from kadenza import of_existing, wait_until
 from test_folders import coverage, files, folder, tree, wait_song, write_album
 
 
@@ -27,12 +27,9 @@ def wait_backed_up(node):
 
 def stores(node, content):
     def has_it(path):
-        try:
-            return path.is_file() and path.stat().st_size == len(content) and path.read_bytes() == content
-        except FileNotFoundError:
-            return False
+        return path.stat().st_size == len(content) and path.read_bytes() == content
 
-    return any(map(has_it, node.data.rglob("*")))
+    return any(of_existing(has_it, node.data_files()).values())
 
 
 def test_a_retag_does_not_hide_a_flacs_damage(new_node, tmp_path):

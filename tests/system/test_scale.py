@@ -5,7 +5,7 @@ import time
 
 import pytest
 from cluster import Cluster, at_node, id_of, play_all, usable_members
-from kadenza import wait_until
+from kadenza import of_existing, wait_until
 
 
 @pytest.fixture
@@ -105,7 +105,7 @@ def test_replicas_are_raised_and_lowered_on_a_running_cluster(cluster, next_tune
 
 
 def files_of(node):
-    return {path: path.stat().st_mtime_ns for path in node.data.rglob("*") if path.is_file()}
+    return of_existing(lambda path: path.stat().st_mtime_ns, node.data_files())
 
 
 @pytest.mark.timeout(600)

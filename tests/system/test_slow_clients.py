@@ -95,8 +95,8 @@ def test_uploaders_that_vanish_leave_nothing(new_node, next_tune):
 
 def stored_files(node):
     """All files of the data folder but the databases' own temporary ones, and those that background work creates."""
-    return {str(path) for path in node.data.rglob("*")
-            if path.is_file() and not path.name.endswith(("-wal", "-shm", "-journal")) and "search" not in str(path)
+    return {str(path) for path in node.data_files()
+            if not path.name.endswith(("-wal", "-shm", "-journal")) and "search" not in str(path)
             and not path.name.startswith(("scrub", "analysis.db", "sound-", "problems.json"))}
 
 
