@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cstddef>
 #include <iterator>
-#include <numeric>
 #include <utility>
 
 #include "core/amendments.hpp"
@@ -52,9 +51,8 @@ void DeclinedCopies::forget(const core::Song& row) {
   for (auto& [node, copies] : by_node_) copies.erase(held_song(row).version);
 }
 
-core::Task<std::map<core::SongId, std::string>> DeclinedCopies::deferred_among(
-    std::span<const HeldCopy> copies) {
-  std::map<core::SongId, std::string> deferred;
+core::Task<DeclinedCopies::Deferred> DeclinedCopies::deferred_among(std::span<const HeldCopy> copies) {
+  Deferred deferred;
   while (parts_.rows != nullptr && !copies.empty()) {
     std::vector<core::SongId> ids;
     for (; !copies.empty() && ids.size() < kDeclinedRowsPerRead; copies = copies.subspan(1)) {
@@ -78,8 +76,13 @@ core::Task<std::map<core::SongId, std::string>> DeclinedCopies::deferred_among(
 }
 
 core::Task<DeclinedCopies::Reasons> DeclinedCopies::among(std::vector<HeldCopy> copies) {
-  Reasons reasons;
   const auto deferred = co_await deferred_among(copies);
+  co_return co_await reasons_of(std::move(copies), deferred);
+}
+
+core::Task<DeclinedCopies::Reasons> DeclinedCopies::reasons_of(std::vector<HeldCopy> copies,
+                                                               const Deferred& deferred) {
+  Reasons reasons;
   while (parts_.rows != nullptr && !copies.empty()) {
     std::vector<core::SongId> ids;
     for (; !copies.empty() && ids.size() < kDeclinedRowsPerRead; copies.pop_back()) {
@@ -109,8 +112,8 @@ core::Task<DeclinedCopies::Reasons> DeclinedCopies::among(std::vector<HeldCopy> 
 }
 
 core::Task<void> DeclinedCopies::filter(core::NodeId other, Differences& found) {
-  const auto reasons = co_await among(found.missing);
   const auto deferred = co_await deferred_among(found.missing);
+  const auto reasons = co_await reasons_of(found.missing, deferred);
   const std::lock_guard lock(mutex_);
   if (const auto known = by_node_.find(other); known != by_node_.end()) {
     std::erase_if(found.lacking, [&copies = known->second](const core::SongId& id) {
@@ -147,22 +150,13 @@ core::Task<bool> DeclinedCopies::refresh() {
       });
       of_folder.second.shrink_to_fit();
     }
-    if (by_node_.empty()) last_change_.reset();
+    if (by_node_.empty()) changes_.reset();
   }
   if (parts_.rows == nullptr) co_return undecided;
-  const auto head = co_await parts_.rows->head();
-  if (!head) co_return undecided;
-  if (!last_change_) last_change_ = head->sequence;
-  std::vector<std::uint32_t> shards(services::catalogue::kShards);
-  std::iota(shards.begin(), shards.end(), 0U);
-  while (*last_change_ < head->sequence) {
-    const auto page = co_await parts_.rows->changes(*last_change_, shards, kDeclinedRowsPerRead);
-    if (!page || page->last <= *last_change_) break;
-    last_change_ = page->last;
-    for (const core::Song& row : page->songs) {
-      if (!has_old_tags(row) || core::is_expired(row)) forget(row);
-    }
-  }
+  RowCursor::Visitor forget_changed = [this](const core::Song& row) {
+    if (!has_old_tags(row) || core::is_expired(row)) forget(row);
+  };
+  co_await changes_.advance(*parts_.rows, std::move(forget_changed));
   co_return undecided;
 }
 

@@ -5,7 +5,6 @@
 #include <functional>
 #include <map>
 #include <mutex>
-#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -17,6 +16,7 @@
 #include "distributed/repair/comparison.hpp"
 #include "distributed/repair/held_copies.hpp"
 #include "distributed/repair/referenced_copies.hpp"
+#include "distributed/repair/row_cursor.hpp"
 #include "services/library/row_store.hpp"
 
 namespace kadenza::distributed::repair {
@@ -53,6 +53,7 @@ class DeclinedCopies {
     kOutdated,   ///< a folder here has the song's current file, or the old tags have expired
   };
   using Reasons = std::map<core::SongId, Reason>;
+  using Deferred = std::map<core::SongId, std::string>;
 
   explicit DeclinedCopies(Parts parts) : parts_(std::move(parts)) {}
 
@@ -64,7 +65,7 @@ class DeclinedCopies {
   /// Those of `copies` that this node declines. None if it cannot read its catalogue.
   core::Task<Reasons> among(std::vector<HeldCopy> copies);
   /// Those of `copies` that are deferred, each with its `folder` as in IsDeferred.
-  core::Task<std::map<core::SongId, std::string>> deferred_among(std::span<const HeldCopy> copies);
+  core::Task<Deferred> deferred_among(std::span<const HeldCopy> copies);
   /// Takes the declined copies out of a comparison's result.
   core::Task<void> filter(core::NodeId other, Differences& found);
   /// Forgets the copies whose rows have changed. True if some file is still undecided.
@@ -77,9 +78,10 @@ class DeclinedCopies {
 
  private:
   core::Task<bool> is_from_own_folder(core::Song hold);
+  core::Task<Reasons> reasons_of(std::vector<HeldCopy> copies, const Deferred& deferred);
 
   const Parts parts_;
-  std::optional<std::uint64_t> last_change_;  ///< of the catalogue; refresh()'s alone
+  RowCursor changes_;  ///< refresh()'s alone
 
   mutable std::mutex mutex_;  // guards all below
   std::map<core::NodeId, HeldCopies> by_node_;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <numeric>
 #include <span>
 #include <utility>
 
@@ -90,7 +89,7 @@ core::Task<bool> ReferencedCopies::refresh() {
     idle = entries_.empty();
   }
   if (idle) {
-    last_change_.reset();
+    changes_.reset();
   } else {
     co_await parts_.references->recheck();
     co_await follow_rows();
@@ -109,20 +108,10 @@ core::Task<bool> ReferencedCopies::refresh() {
 
 /// A row's source can change at any time.
 core::Task<void> ReferencedCopies::follow_rows() {
-  const auto head = co_await parts_.rows->head();
-  if (!head) co_return;
-  if (!last_change_) last_change_ = head->sequence;
-  std::vector<std::uint32_t> shards(services::catalogue::kShards);
-  std::iota(shards.begin(), shards.end(), 0U);
-  while (*last_change_ < head->sequence) {
-    const auto page = co_await parts_.rows->changes(*last_change_, shards, kReferencesPerPage);
-    if (!page || page->last <= *last_change_) co_return;
-    last_change_ = page->last;
+  return changes_.advance(*parts_.rows, [this](const core::Song& row) {
     const std::lock_guard lock(mutex_);
-    for (const auto& row : page->songs) {
-      if (entries_.contains(row.id)) stale_.insert(row.id);
-    }
-  }
+    if (entries_.contains(row.id)) stale_.insert(row.id);
+  });
 }
 
 core::Task<void> ReferencedCopies::resolve(std::vector<core::SongId> ids) {

@@ -15,6 +15,7 @@
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/held_copies.hpp"
 #include "distributed/repair/promises.hpp"
+#include "distributed/repair/row_cursor.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/row_store.hpp"
 
@@ -86,7 +87,7 @@ class ReferencedCopies {
 
   const Parts parts_;
   const core::Instant started_;
-  std::optional<std::uint64_t> last_change_;  ///< of the catalogue; refresh()'s alone
+  RowCursor changes_;  ///< refresh()'s alone
 
   mutable std::mutex mutex_;  // guards all below
   std::map<core::SongId, Entry> entries_;
