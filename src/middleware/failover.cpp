@@ -11,6 +11,7 @@
 
 #include "core/copying_time.hpp"
 #include "core/listening_sessions.hpp"
+#include "core/message_ids.hpp"
 #include "core/message_json.hpp"
 #include "core/text.hpp"
 #include "middleware/health.hpp"
@@ -23,8 +24,6 @@ namespace {
 namespace http = boost::beast::http;
 namespace json = boost::json;
 
-constexpr core::MessageId kStatusUnexpected{"http_status_unexpected"}, kGatewayFailed{"gateway_failed"};
-constexpr core::MessageId kNoJson{"json_response_invalid"};
 constexpr std::size_t kProblemBytesMax = 64u << 10;
 /// Longer than a node takes to store a file, besides copying it to others.
 constexpr std::chrono::seconds kStoreTimeout{150};
@@ -88,17 +87,17 @@ bool needs_explanation(unsigned status) {
 
 core::Error no_node_at(const Endpoint& endpoint) {
   return {core::Errc::kUnavailable,
-          core::message("json_response_invalid",
+          core::message(core::message_ids::kJsonResponseInvalid,
                         "{} did not respond with the expected JSON. Check that it is a Kadenza node.",
                         endpoint.url())};
 }
 
 core::Task<core::Result<core::Error>> read_problem(Response& response) {
   core::Error problem{code_of_status(response.status()),
-                      core::message("http_status_unexpected", "{} responded with status {}.",
+                      core::message(core::message_ids::kHttpStatusUnexpected, "{} responded with status {}.",
                                     response.endpoint().url(), response.status())};
   if (is_elsewhere_better(response.status())) {
-    problem.detail = core::message("gateway_failed",
+    problem.detail = core::message(core::message_ids::kGatewayFailed,
                                    "{} responded with status {}: the node is down or too slow. If you made a "
                                    "change, check whether it took effect before you repeat it.",
                                    response.endpoint().url(), response.status());
@@ -129,8 +128,9 @@ core::Task<core::Result<core::Error>> read_problem(Response& response) {
 bool may_be_proxy_timeout(const core::Error& error) {
   // A node's own response replaces these messages.
   const core::Message& detail = error.detail;
-  if (detail.is(kNoJson)) return true;  // Caddy's is an empty 200
-  if (!detail.is(kStatusUnexpected) && !detail.is(kGatewayFailed)) return false;
+  if (detail.is(core::message_ids::kJsonResponseInvalid)) return true;  // Caddy's is an empty 200
+  if (!detail.is(core::message_ids::kHttpStatusUnexpected) && !detail.is(core::message_ids::kGatewayFailed))
+    return false;
   if (detail.arguments().empty()) return false;
   const auto status = core::parse_integer<unsigned>(detail.arguments().back()).value_or(0);
   return status == 408 || status == 499 || status == 502 || status == 504 || status == 524;
