@@ -6,7 +6,7 @@ import pytest
 from fixtures import collection, mp3
 from kadenza import wait_until
 from retention.pool import digest, flac
-from retention.world import Refused, call, control, items, trash, tree, wait_for_none
+from retention.world import Refused, call, command, control, items, trash, tree, wait_for_none
 
 PATH_MAX = 4096  # with the terminating null
 
@@ -240,3 +240,43 @@ def test_the_files_of_a_dead_source_get_holds_with_the_upgrade(world, pre_holds_
     outlast_the_trash(world)
     assert items(friend, "/songs") == []
     check_restore(world, other, source, files)
+
+
+def upload_and_read_in_place(world, node, files):
+    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
+    upload(node, files)
+    scan(node, files)
+
+    def own_copies():
+        command(node, "folder", "scan", "--release-copies")
+        return node.blobs().keys() & hashes(files)
+
+    wait_for_none(own_copies, "the folder has the node's only copy")
+
+
+def test_an_overwritten_upload_outlives_a_friend_who_never_stored_the_new_version(world):
+    ana, ben = world.join(), world.join()
+    uploaded = album("Tides", 0, tracks=1)
+    upload_and_read_in_place(world, ana, uploaded)
+    back_up(ana, {})
+    world.fill([ben])
+    scan(ana, album("Tides", 10, tracks=1))
+    wait_for_none(lambda: set(hashes(uploaded)) - ana.blobs().keys(), "Ana fetches the earlier version")
+    world.replace_data(ben)
+    world.make_space()
+    back_up(ana, {})
+    ana.disk.accept("Tides/1.mp3")
+    command(ana, "folder", "prune", ana.disk.root, "--all")
+    world.pass_days(31)
+    wait_for_none(lambda: trash(ana), "the folder's earlier version expires")
+    wait_equal(lambda: alternates(ben), hashes(uploaded), "the upload is an alternate")
+    wait_for_none(lambda: set(hashes(uploaded)) - (ana.blobs().keys() & ben.blobs().keys()), "both nodes store it")
+
+
+def test_overwriting_the_only_copy_of_an_upload_reports_no_lost_alternate(world):
+    ana = world.join()
+    upload_and_read_in_place(world, ana, album("Tides", 0, tracks=1))
+    retagged = album("Tides", 0, tracks=1, genre="Folk")
+    scan(ana, retagged)
+    assert played(ana) == [hashes(retagged)] and alternates(ana) == []
+    assert command(ana, "health")["lost_files"]["count"] == 0

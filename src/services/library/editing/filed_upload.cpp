@@ -88,6 +88,7 @@ class UploadExecutor {
   Done restore();
   Done replace(Displaced displaced);
   Done release_replaced(Song replaced, Displaced displaced);
+  Done hold_overwritten_upload(Song replaced);
   Done reconcile();
   Done update(core::TagValues differences);
   Done supplement(core::TagValues values);
@@ -272,7 +273,9 @@ UploadExecutor::Done UploadExecutor::replace(Displaced displaced) {
 /// before, moves it on to the trash.
 UploadExecutor::Done UploadExecutor::release_replaced(Song replaced, Displaced displaced) {
   auto release = core::release_of(replaced);
-  if (!editing_.songs.has_holds() || (!release && displaced != Displaced::kTrash)) co_return Result<void>();
+  if (!editing_.songs.has_holds()) co_return Result<void>();
+  if (!release && displaced != Displaced::kTrash)
+    co_return co_await hold_overwritten_upload(std::move(replaced));
   if (!release)
     release = core::Release{core::Release::Cause::kReplaced, editing_.clock.wall_now(), upload_.owner};
   KADENZA_CO_TRY(auto hold, co_await hold_of(editing_, replaced));
@@ -281,6 +284,18 @@ UploadExecutor::Done UploadExecutor::release_replaced(Song replaced, Displaced d
   if (!here && (replaced.missing || core::is_expired(replaced)))
     hold = core::with_missing(hold, true, editing_.clock.wall_now());
   hold = with_release(editing_, hold, release);
+  co_return co_await publish_row(std::move(hold));
+}
+
+/// If this node's copy of an upload was the overwritten file, it has stored no alternate. The other replicas
+/// may die before they store theirs, and the folder's backup of that file would then expire. The row alone
+/// prevents that. It is marked as missing, like the file's other rows, while no node has its record.
+UploadExecutor::Done UploadExecutor::hold_overwritten_upload(Song replaced) {
+  if (core::as_stored(replaced).source || !core::as_stored(row_).source || replaced.missing)
+    co_return Result<void>();
+  KADENZA_CO_TRY(const bool only_in_folder, co_await depends_on_folder(editing_, replaced));
+  if (!only_in_folder) co_return Result<void>();
+  KADENZA_CO_TRY(auto hold, co_await hold_of(editing_, std::move(replaced)));
   co_return co_await publish_row(std::move(hold));
 }
 
