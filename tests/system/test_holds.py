@@ -273,10 +273,14 @@ def test_an_overwritten_upload_outlives_a_friend_who_never_stored_the_new_versio
     wait_for_none(lambda: set(hashes(uploaded)) - (ana.blobs().keys() & ben.blobs().keys()), "both nodes store it")
 
 
-def test_overwriting_the_only_copy_of_an_upload_reports_no_lost_alternate(world):
+@pytest.mark.parametrize("full_friend_is_offline", [False, True])
+def test_overwriting_the_only_copy_of_an_upload_reports_no_lost_alternate(world, full_friend_is_offline):
     ana = world.join()
     upload_and_read_in_place(world, ana, album("Tides", 0, tracks=1))
+    if full_friend_is_offline:
+        world.stop(world.join("--capacity", "1"))
     retagged = album("Tides", 0, tracks=1, genre="Folk")
     scan(ana, retagged)
     assert played(ana) == [hashes(retagged)] and alternates(ana) == []
-    assert command(ana, "health")["lost_files"]["count"] == 0
+    health = command(ana, "health")
+    assert health["lost_files"]["count"] == health["unavailable_files"]["count"] == 0

@@ -289,13 +289,14 @@ UploadExecutor::Done UploadExecutor::release_replaced(Song replaced, Displaced d
 
 /// If this node's copy of an upload was the overwritten file, it has stored no alternate. The other replicas
 /// may die before they store theirs, and the folder's backup of that file would then expire. The row alone
-/// prevents that. It is marked as missing, like the file's other rows, while no node has its record.
+/// prevents that. There may be no other copy, so it is marked as missing until a node stores its record.
 UploadExecutor::Done UploadExecutor::hold_overwritten_upload(Song replaced) {
   if (core::as_stored(replaced).source || !core::as_stored(row_).source || replaced.missing)
     co_return Result<void>();
-  KADENZA_CO_TRY(const bool only_in_folder, co_await depends_on_folder(editing_, replaced));
-  if (!only_in_folder) co_return Result<void>();
   KADENZA_CO_TRY(auto hold, co_await hold_of(editing_, std::move(replaced)));
+  KADENZA_CO_TRY(const auto known, co_await find_row(editing_, hold.id));
+  if (known && !catalogue::replaces(hold, *known)) co_return Result<void>();
+  hold = core::with_missing(hold, true, editing_.clock.wall_now());
   co_return co_await publish_row(std::move(hold));
 }
 
