@@ -158,7 +158,7 @@ TEST_F(Protocol, SlowBodiesThatGoOnArriveWhole) {
 }
 
 TEST_F(Protocol, StoppedReadersAreDroppedAndSlowOnesServed) {
-  options.timeouts.write = milliseconds(500);
+  options.timeouts.write = milliseconds(1500);
   const auto path = big_song();
   start();
   testing::HttpClient stopped(port(), {.receive_buffer = 64 * 1024});
@@ -167,13 +167,15 @@ TEST_F(Protocol, StoppedReadersAreDroppedAndSlowOnesServed) {
   slow.send(request("GET", path, "Connection: close\r\n"));
   // The slow one takes a little at a time, for longer than the time that nothing may move.
   std::size_t got = 0;
-  for (int reads = 0; reads < 400 || open_connections() > 1; ++reads) {
+  const auto began = std::chrono::steady_clock::now();
+  for (int reads = 0; reads < 800 || open_connections() > 1; ++reads) {
     ASSERT_LT(reads, 4000);
     char bytes[2000];
     const auto count = recv(slow.fd(), bytes, sizeof bytes, 0);
     ASSERT_GT(count, 0);
     got += static_cast<std::size_t>(count);
-    std::this_thread::sleep_for(milliseconds(5));
+    // The window opens only every few dozen reads, so late wake-ups must not add up.
+    std::this_thread::sleep_until(began + reads * milliseconds(5));
   }
   EXPECT_GT(got + slow.receive_all().size(), 20'000'000U);
 }
