@@ -43,8 +43,8 @@ Task<Result<std::vector<Song>>> restored_alternates(const Editing& editing, core
   std::vector<Song> restored;
   for (const Song& hold : holds) {
     const auto release = core::release_of(hold);
-    if (release && release->cause == core::Release::Cause::kRemoved && !hold.missing &&
-        !core::is_expired(hold))
+    // Also one that is marked as missing: an offline replica may have its file.
+    if (release && release->cause == core::Release::Cause::kRemoved && !core::is_expired(hold))
       restored.push_back(with_release(editing, hold, std::nullopt));
   }
   co_return restored;
