@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/holds.hpp"
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
@@ -244,7 +245,11 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     auto& song = found.songs.front();
     if (!song || (!state.exact && song->audio != earlier->second.audio) || !seen.insert(id).second)
       co_return core::Result<void>();
-    const bool is_lost = song->missing && backup.complete && state.copies == 0 && !state.stored_here;
+    const bool is_anothers = !song->owner.empty() && song->owner != core::owner_key(request.owner);
+    // A replica may still have the file that this one replaced, and then puts it back.
+    const bool may_return = is_anothers && core::PreviousAudio::of(*song);
+    const bool is_lost =
+        song->missing && backup.complete && state.copies == 0 && !state.stored_here && !may_return;
     if (is_present(id) || (!is_lost && !request.with_copies)) {
       // With --all, the file is forgotten although its song stays for another folder.
       if (!request.with_copies) kept.insert(id);
@@ -252,8 +257,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
       co_return core::Result<void>();
     }
     // The folder's account may be an admin, who could remove what a friend has uploaded.
-    if (!is_lost && !request.songs_only && !song->owner.empty() &&
-        song->owner != core::owner_key(request.owner)) {
+    if (!is_lost && !request.songs_only && is_anothers) {
       warn_song_stays(
           pruned, *song,
           core::message("folder_prune_not_owned", "another account added it. Remove it in the player."));
