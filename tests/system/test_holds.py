@@ -7,8 +7,10 @@ from fixtures import collection, mp3
 from kadenza import wait_until
 from retention.pool import digest, flac
 from retention.world import Refused, call, command, control, items, trash, tree, wait_for_none
+from test_account import account, as_user, log_in
 
 PATH_MAX = 4096  # with the terminating null
+PASSWORD = "a long password"
 
 
 def album(name, seed, seconds=1, extension="mp3", tracks=3, **tags):
@@ -284,3 +286,59 @@ def test_overwriting_the_only_copy_of_an_upload_reports_no_lost_alternate(world,
     assert played(ana) == [hashes(retagged)] and alternates(ana) == []
     health = command(ana, "health")
     assert health["lost_files"]["count"] == health["unavailable_files"]["count"] == 0
+
+
+def test_an_overwritten_upload_returns_with_its_song_while_its_only_replica_is_offline(world):
+    ana, ben = world.join("--write-quorum", 1), world.join()
+    uploaded = album("Tides", 0, tracks=1)
+    upload_and_read_in_place(world, ana, uploaded)
+    back_up(ana, {})
+    world.stop(ben)
+    scan(ana, album("Tides", 0, tracks=1, genre="Folk"))
+    (song,) = items(ana, "/songs")
+    call(ana, "DELETE", f"/songs/{song['id']}")
+    call(ana, "POST", f"/songs/{song['id']}/restore")
+    world.start(ben)
+    world.connect()
+    back_up(ana, {})
+    world.settle(ana)
+    assert [entry["cause"] for entry in trash(ben) if not entry.get("folder")] == []
+    wait_equal(lambda: alternates(ben), hashes(uploaded), "the upload is an alternate")
+
+
+def test_erasing_a_file_without_a_backup_spares_the_friends_upload_that_it_overwrote(world):
+    ana, ben = world.join(), world.join()
+    uploaded = album("Tides", 0, tracks=1)
+    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
+    account(ben, "add", "ben", "--role", "uploader", password=PASSWORD)
+    token = log_in(ben, "ben", PASSWORD).json()["token"]
+    wait_until(lambda: as_user(ben, token, "POST", "/songs", data=uploaded["Tides/1.mp3"]).ok, "Ben uploads")
+    world.settle(ben)
+    upload_and_read_in_place(world, ana, uploaded)
+    back_up(ana, {})
+    world.fill([ben])
+    scan(ana, album("Tides", 10, tracks=1))
+    world.settle(ana)
+    command(ana, "folder", "erase", ana.disk.root / "Tides/1.mp3", "--yes")
+    assert len(items(ana, "/songs")) == 1
+    world.make_space()
+    wait_equal(lambda: [song["audio_hash"] for song in items(ben, "/songs")], hashes(uploaded), "the upload is listed")
+
+
+def test_an_upgraded_file_that_never_had_a_backup_is_not_lost_after_a_restart(world):
+    world.common_options = []
+    ana, ben = world.join(), world.join()
+    back_up(ana, album("Kept", 20, tracks=1))
+    world.stop(ben)
+    scan(ana, album("Tides", 0, tracks=1))
+    (ana.disk.root / "Tides/1.mp3").unlink()
+    scan(ana, better := album("Tides", 0, extension="flac", tracks=1))
+    assert hashes(better) in played(ana)
+    world.stop(ana)
+    world.start(ana)
+    scan(ana, {})
+    world.start(ben)
+    world.connect()
+    wait_for_none(lambda: set(hashes(better)) - ben.blobs().keys(), "Ben stores the better file")
+    wait_for_none(lambda: control(ana, "health")["lost_files"]["count"], "no file is reported as lost")
+    assert alternates(ana) == []

@@ -24,6 +24,21 @@ constexpr auto kCopyProbeTimeout = std::chrono::seconds(5);
 constexpr auto kFolderRetryPause = std::chrono::seconds(30);
 constexpr auto kReinstateTimeout = std::chrono::hours(6);
 
+/// The holds that name an alternate's file, if this node lacks it and its song plays from a folder here. A
+/// better file may have replaced it there before it was backed up.
+Task<std::vector<core::Song>> rows_of_upgraded_file(const services::library::Editing& editing,
+                                                    core::Song alternate) {
+  std::vector<core::Song> holds;
+  const auto here = co_await editing.songs.record(alternate.id);
+  if (here) co_return holds;
+  const auto song = co_await find_row(editing, core::Hold::of(alternate)->song);
+  if (!song || !*song || (*song)->source != editing.replication.node()) co_return holds;
+  auto rows = co_await rows_with_audio(editing, alternate.audio);
+  if (rows) holds = std::move(*rows);
+  std::erase_if(holds, [](const core::Song& row) { return row.missing || !core::is_active_hold(row); });
+  co_return holds;
+}
+
 }  // namespace
 
 Task<Result<services::library::HeldSong>> Replicator::store_here(
@@ -116,7 +131,11 @@ Task<void> Replicator::check_released_files() {
     if (!rows) break;
     for (const auto& row : *rows) {
       const auto release = core::release_of(row);
-      if (release && release->folder_node == self() && !row.missing) open.push_back(row.id);
+      if (row.missing) continue;
+      if (release && release->folder_node == self()) open.push_back(row.id);
+      if (!core::is_active_hold(row)) continue;
+      const auto upgraded = co_await rows_of_upgraded_file(editing_, row);
+      for (const auto& other : upgraded) open.push_back(other.id);
     }
     if (rows->size() < query.limit) break;
   }
