@@ -298,7 +298,7 @@ void Music::Parts::open_health() {
   auto find = [this](core::NodeId id, core::Deadline by) { return options.cluster.find_contact(id, by); };
   health = std::make_unique<ClusterHealth>(ClusterHealth::Parts{
       options.cluster.document(), options.cluster.peers(), find, options.local.songs(), options.local.rows(),
-      clock, options.io, options.blocking, options.data / "blobs"});
+      member->catch_up(), clock, options.io, options.blocking, options.data / "blobs"});
   health->serve(options.cluster.handlers());
   referenced_songs = services::library::make_referenced_songs(
       member->replicator()->editing(), member->replicator(), [this] { return health->inventories(); });

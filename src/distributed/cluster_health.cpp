@@ -143,7 +143,12 @@ core::Task<core::Result<core::LibraryHealth>> ClusterHealth::check() {
         parts_.rows, parts_.document.view()->settings.replicas, [this] { return list_members(true); },
         parts_.blocking);
   };
-  co_return co_await core::await_on(boost::asio::make_strand(parts_.executor), std::move(on_strand));
+  const auto strand = boost::asio::make_strand(parts_.executor);
+  const bool had_rows = parts_.catch_up.has_rows();
+  auto health = co_await core::await_on(strand, on_strand);
+  if (had_rows || !health || health->lost.count + health->lost_files.count == 0) co_return health;
+  KADENZA_CO_TRY_VOID(co_await parts_.catch_up.await_rows(core::Deadline::max()));
+  co_return co_await core::await_on(strand, on_strand);
 }
 
 }  // namespace kadenza::distributed

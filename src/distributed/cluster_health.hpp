@@ -14,6 +14,7 @@
 #include "core/error.hpp"
 #include "core/health.hpp"
 #include "core/task.hpp"
+#include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/node_methods.hpp"
@@ -32,6 +33,7 @@ class ClusterHealth {
     std::function<core::Task<core::Result<kademlia::Contact>>(core::NodeId, core::Deadline)> find_contact;
     services::library::SongStore& songs;
     services::library::RowStore& rows;
+    const CatchUpState& catch_up;
     const core::Clock& clock;
     boost::asio::any_io_executor executor;
     boost::asio::any_io_executor blocking;
@@ -40,7 +42,8 @@ class ClusterHealth {
   explicit ClusterHealth(Parts parts) : parts_(std::move(parts)) {}
 
   void serve(peers::Handlers& handlers);
-  /// A member that does not answer is part of the result, not an error.
+  /// A member that does not answer is part of the result, not an error. kUnavailable if files seem lost while
+  /// this node is catching up: the others may have replaced them.
   core::Task<core::Result<core::LibraryHealth>> check();
   /// What each other member holds. This one is listed without its copies.
   core::Task<std::vector<services::library::NodeInventory>> inventories();

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A retag of everything costs the owner no space, and fits on a friend's small disk and in his memory."""
+import contextlib
 import re
 import time
 from pathlib import Path
 
 import pytest
-from kadenza import size_of
+from kadenza import size_of, wait_until
 from retention.pool import digest, flac
 from retention.world import Refused, command, control, items, trash, wait_for_none
 from test_holds import album, back_up, check_restore, hashes, scan, wait_equal
@@ -210,3 +211,21 @@ def test_waiting_songs_take_little_memory(world):
     grown = kilobytes_after_restart() - before
     print(f"{before} kB, and {grown} kB more with every song waiting")
     assert grown < 15 * albums * tracks
+
+
+def test_a_laptop_that_has_missed_a_retag_reports_no_lost_songs(world):
+    ana, _, laptop = world.join(), world.join(), world.join("--no-replicas")
+    back_up(ana, album("Tides", 0, tracks=40))
+    world.settle(ana)
+    world.stop(laptop)
+    back_up(ana, album("Tides", 0, tracks=40, genre="Folk"))
+    world.settle(ana)
+    laptop.launch()
+
+    def count_lost():
+        with contextlib.suppress(OSError, Refused):  # it is starting, or catching up
+            health = control(laptop, "health")
+            assert health["lost"]["count"] == health["lost_files"]["count"] == 0
+            return health["unavailable"]["count"] == 0 and health["songs"] == 40
+
+    wait_until(count_lost, "the laptop has counted every song's copies", 180)
