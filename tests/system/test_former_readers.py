@@ -228,3 +228,17 @@ def test_a_former_reader_passes_no_restore_test(world):
     take_over(bob, ana)
     wait_until(lambda: "taken this folder over" in said(ana, "folder", "scan", "--full"), "it learns of it", 120)
     assert "taken this folder over" in said(ana, "folder", "verify")
+
+
+def test_a_machine_that_replaces_one_whose_folder_was_forgotten_is_told_how_to_restore_it(world):
+    bob, ana = world.join(), world.join()
+    back_up(ana, files := album("Tides", 0))
+    journal = bob.data / f"blobs/journals/{ana.disk.id}.txt"
+    wait_until(lambda: journal.exists() and all(path in journal.read_text() for path in files), "Bob has the journal")
+    then = f"@{world.moment():.3f}"
+    ana.disk.die()
+    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    world.replace_data(ana, as_successor=True)
+    advice = f"folder restore {ana.disk.id} --at DATE --to FOLDER"
+    wait_for_none(lambda: advice not in (text := said(ana, "folder", "restore", "--at", then)) and text, "it advises")
+    assert world.restored(ana, "folder", "restore", ana.disk.id, "--at", then) == files

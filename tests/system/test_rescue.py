@@ -121,6 +121,17 @@ def test_earlier_versions_of_files_with_the_longest_names_are_written(past, disk
     assert list(tree(tmp_path / "out" / f"{past.name}.versions/Long").values()) == [song(7)]
 
 
+def test_overwritten_audio_that_is_left_out_is_counted(past, disk, tmp_path):
+    assert rescue(tmp_path / "retagged", disk)["versions_left"] == 0
+    with (disk / f"journals/{past.id}.txt").open("a") as journal:
+        for since, until, content in ((5, 6, song(7)), (6, 0, song(4))):
+            rest = f"{since} {until} {digest(content)} {len(content)} 5000000000 0 Changed/1.flac"
+            journal.write(f"{hashlib.sha256(rest.encode()).hexdigest()[:8]} {rest}\n")
+    assert rescue(tmp_path / "out", disk)["versions_left"] == 1
+    assert "--all-versions" in run_cli("rescue", disk, "--to", tmp_path / "out", env={"HOME": str(tmp_path)}).stdout
+    assert rescue(tmp_path / "out", disk, "--all-versions")["versions_left"] == 0
+
+
 def test_mistakes_get_advice(past, tmp_path):
     assert "objects" in json.dumps(rescue(tmp_path / "out", past.root, expect=1))
     with read_only(past.bob.data):

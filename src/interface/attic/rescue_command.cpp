@@ -92,6 +92,7 @@ class Rescue {
                                {"failed", problems_.size()},
                                {"problems", problems_},
                                {"folders", folders},
+                               {"versions_left", plan_.versions_left},
                                {"damaged_lines", plan_.damaged_lines}};
   }
 
@@ -197,6 +198,10 @@ ExitCode run_rescue(const CommandLine& line, Console& console, const StoredSongs
     for (const auto& folder : list_of(*report, "folders"))
       console.out << fmt::format("  {:>7}  {}\n", core::json_number(folder, "files"),
                                  text_of(folder, "name"));
+    if (const auto left = core::json_number(*report, "versions_left"); left > 0)
+      console.out << trf("Overwritten files that were left out: {}. To write them too, add --all-versions.",
+                         left)
+                  << '\n';
     if (damaged > 0)
       console.err << trf("Damaged journal lines: {}. Look for their files in “uploads” and “unnamed”.",
                          damaged)

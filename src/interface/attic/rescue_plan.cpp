@@ -128,11 +128,14 @@ class RescuePlanner {
       if (has_copy(versions.front())) present.insert(versions.front().content_key());
     }
     if (!request_.at) add_deleted(name + ".deleted", paths, present);
-    if (!request_.all_versions) return;
     for (const auto& [path, versions] : paths) {
       for (const auto& version : versions) {
-        if (has_copy(version) && !written_.contains(version.hash))
+        if (!has_copy(version) || written_.contains(version.hash)) continue;
+        if (request_.all_versions) {
           add(name + ".versions", core::path_with_hash(path, version.hash), version);
+        } else if (!request_.at && contents_.insert(version.content_key()).second) {
+          ++plan_.versions_left;
+        }
       }
     }
   }
@@ -195,6 +198,7 @@ class RescuePlanner {
 
   void add(const std::string& name, const std::string& path, const journal::Version& version) {
     written_.insert(version.hash);
+    if (has_copy(version)) contents_.insert(version.content_key());
     plan_.files.push_back(
         {name + '/' + path, version.size, version.hash, static_cast<std::int64_t>(version.modified_ns)});
   }
@@ -203,6 +207,7 @@ class RescuePlanner {
   RescuePlan plan_;
   std::vector<std::filesystem::path> roots_;
   std::set<core::Digest> named_, written_;
+  std::set<std::uint64_t> contents_;  ///< written, or counted as left
 };
 
 }  // namespace

@@ -21,6 +21,7 @@ struct RescueRequest {
 struct RescuePlan {
   std::multimap<core::Digest, std::string> copies;  ///< the files on the disks
   std::vector<RestoredFile> files;                  ///< to write; a folder's current ones may have no copy
+  std::uint64_t versions_left = 0;  ///< overwritten ones whose audio or bytes are in none of `files`
   std::uint64_t damaged_lines = 0;
   std::vector<core::Error> errors;  ///< of the parts of the disks that cannot be read
 };

@@ -50,6 +50,12 @@ std::string add_command_for(const RestoreOptions& options, const boost::json::va
   return folder_command_for(options, "add " + arguments);
 }
 
+std::string forgotten_advice(const RestoreOptions& options, const boost::json::value& folder) {
+  const auto id = text_of(folder, "id"), path = text_of(folder, "path");
+  return trf("The folder {} was forgotten. To restore it, run: {}", path.empty() ? id : path,
+             folder_command_for(options, "restore " + id + " --at DATE --to FOLDER"));
+}
+
 void print_omissions(const boost::json::value& report, Console& console) {
   if (const auto count = core::json_number(report, "skipped"); count > 0)
     console.out << trf("Deleted files that were skipped: {}.", count) << '\n';
@@ -323,6 +329,10 @@ class FolderRestore {
     if (!options_.to.empty() || core::json_flag(folder_, "local") ||
         !restorable_.as_object().contains("restores"))
       return {};
+    for (const auto& other : list_of(restorable_, "others")) {
+      if (text_of(other, "id") == options_.folder && core::json_flag(other, "forgotten"))
+        return core::fail(core::Errc::kNotFound, forgotten_advice(options_, other));
+    }
     KADENZA_TRY(const auto plan, ask_node(options_.data, "restore.plan", {{"folder", options_.folder}}));
     if (core::json_flag(plan, "lost")) return {};
     return core::fail(
@@ -580,9 +590,7 @@ ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::va
                   << '\n';
     for (const auto& other : list_of(restorable, "others")) {
       if (core::json_flag(other, "forgotten") && !options.json)
-        console.err << trf("Forgotten, but restorable by date: {} ({})", text_of(other, "path"),
-                           text_of(other, "id"))
-                    << '\n';
+        console.err << forgotten_advice(options, other) << '\n';
     }
     return code;
   }

@@ -328,7 +328,7 @@ void check_held_files(const NodeFacts& facts, Check& check) {
                       "“kadenza health” lists "
                       "them. If you still have their disk, mount it and restart its node. Otherwise "
                       "run “kadenza folder "
-                      "restore --other-rips”, “kadenza folder add --id” and “kadenza folder prune”, "
+                      "restore --other-rips”, “kadenza folder add PATH --id ID” and “kadenza folder prune”, "
                       "or for an alternate "
                       "“kadenza song alternate ID HASH --remove”.",
                       health.lost_files.count),
