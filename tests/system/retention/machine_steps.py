@@ -69,6 +69,11 @@ def machine_is_replaced(run, random):
     run.world.replace_data(node, as_successor=True)
     run.check_restore(node, node)
     copy = run.world.restored(node, "folder", "restore", node.disk.id)
+    if not copy and node.disk.id not in node.cli("folder", "list", "--data", node.data).stdout:
+        run.note("  no other node had learnt of the folder")
+        node.disk.root.mkdir()
+        node.disk.must_add = True
+        return run.catch_up(first=node)
     restore = ("folder", "restore", node.disk.id, "--yes", "--data", node.data)
     if random.random() < 0.7:
         victim = pick(random, run.world.running)

@@ -239,6 +239,8 @@ def restore_from_trash(run, random):
     file = pool()[entry["hash"]]
     run.note(f"{node.name} restores {file} from the trash ({entry['cause']})")
     bring_back(run, node, entry.get("song", {}).get("id"), file, f"/trash/{entry['id']}/restore")
+    if entry["id"] == entry.get("song", {}).get("id"):
+        run.model.may_follow_retag(file)
 
 
 def empty_entry(run, node, songs, entry):
