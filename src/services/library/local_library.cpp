@@ -152,9 +152,8 @@ Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
     std::shared_ptr<const core::SongRecord> record, blobs::DiskFile blob, core::ByteRange range) {
   KADENZA_TRY_VOID(check_inside(range, record->song.size));
   auto marks = verified.of(record->song.audio, blob.get(), record->chunks.size(), options.clock->now());
-  auto on_rotten = [this, id = record->song.id] {
-    song_store.note_corrupt_audio(id);
-    song_store.note_rotten(id);
+  auto on_rotten = [this, record, blob] {
+    if (song_store.note_corrupt_audio(record->song, blob)) song_store.note_rotten(record->song.id);
   };
   return std::make_unique<LocalAudioStream>(std::move(record), std::move(blob), std::move(marks), range,
                                             options.audio, std::move(on_rotten));

@@ -166,7 +166,8 @@ Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t fi
   for (auto chunk = first; chunk < end; ++chunk) {
     const auto read = blobs::read_verified_chunk(blob, chunk, record->chunks[chunk], scratch);
     if (read) continue;
-    if (read.error().code == Errc::kCorrupted) note_corrupt_audio(id);
+    if (read.error().code == Errc::kCorrupted && !note_corrupt_audio(record->song, blob))
+      return verify_now(id, first, count);
     return std::unexpected(read.error());
   }
   return verify_cover();
@@ -188,11 +189,19 @@ void LocalSongStore::note_rotten(const core::SongId& id) {
   if (watcher_.rotten) watcher_.rotten(id);
 }
 
-void LocalSongStore::note_corrupt_audio(const core::SongId& id) {
+/// The mark is set before the comparison, so a repair that replaces the file after it clears the mark itself.
+bool LocalSongStore::note_corrupt_audio(const core::Song& song, const blobs::DiskFile& file) {
   corruption_seen_ = true;
   last_corruption_ = library_.options.clock->wall_now();
-  const std::lock_guard lock(mutex_);
-  corrupt_.insert(id);
+  std::unique_lock lock(mutex_);
+  const bool is_new_mark = corrupt_.insert(song.id).second;
+  lock.unlock();
+  const auto stored = library_.blobs.open_blob(song.audio);
+  if (!stored) return true;
+  const auto opened = blobs::FileVersion::of(file), current = blobs::FileVersion::of(*stored);
+  if (!opened || !current || opened->inode == current->inode) return true;
+  if (is_new_mark) note_healed(song.id);
+  return false;
 }
 
 void LocalSongStore::note_healed(const core::SongId& id) {

@@ -5,6 +5,7 @@
 #include <mutex>
 #include <set>
 
+#include "services/blobs/disk_file.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/song_store.hpp"
 
@@ -56,8 +57,9 @@ class LocalSongStore final : public SongStore {
 
   void note_stored(const core::Song& song);
   void note_rotten(const core::SongId& id);
-  /// Takes the song out of inventory(), which a bad cover must not.
-  void note_corrupt_audio(const core::SongId& id);
+  /// Takes the song out of inventory(), which a bad cover must not. Returns false instead if a repair has
+  /// replaced `file` since it was opened. Blocks.
+  bool note_corrupt_audio(const core::Song& song, const blobs::DiskFile& file);
   /// Whether that has happened since the last call.
   bool take_corruption_seen() { return corruption_seen_.exchange(false); }
   /// When it last happened; zero if not since the start.

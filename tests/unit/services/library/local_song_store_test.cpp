@@ -335,6 +335,26 @@ TEST_F(LocalSongStoreTest, VerifyingFindsWhatTheDiskLostAndTellsTheWatcher) {
   EXPECT_EQ(rotten.size(), 4U);
 }
 
+TEST_F(LocalSongStoreTest, AReaderOfTheFileThatARepairReplacedDoesNotCondemnTheNewCopy) {
+  const auto record = record_of(early_, at_second(1));
+  const auto id = record.song.id;
+  ASSERT_TRUE(replicate(early_, record));
+  flip(file_of(early_.size()), 70'000);
+  const auto late_reader = await(library_->open(id, record.song.audio, {0, early_.size()}, kNever));
+  ASSERT_TRUE(late_reader);
+  EXPECT_EQ(failure(await(store().read(id, {65'536, 10}))), Errc::kCorrupted);
+  EXPECT_TRUE(await(store().inventory())->empty());
+  ASSERT_TRUE(replicate(early_, record));
+
+  int reports = 0;
+  store().watch({.rotten = [&](core::SongId) { ++reports; }});
+  Bytes bytes(early_.size());
+  EXPECT_EQ(failure(await((*late_reader)->read(bytes, kNever))), Errc::kCorrupted);
+  store().watch({});
+  EXPECT_EQ(await(store().inventory())->size(), 1U);
+  EXPECT_EQ(reports, 0) << "it would be copied a second time";
+}
+
 TEST_F(LocalSongStoreTest, AFileOfWhichTheDiskLostBytesIsToBeUploadedAgain) {
   const auto record = record_of(early_, at_second(1));
   ASSERT_TRUE(replicate(early_, record));
