@@ -161,6 +161,8 @@ class Node:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(self.process.pid, signal.SIGKILL)
             self.process.wait()
+        if self._http:  # pytest keeps every test's nodes, so their sockets would add up
+            self._http.close()
 
     def processes(self):
         """Ids of the node's living processes: the session that it was started in."""

@@ -48,7 +48,9 @@ def test_nobody_is_refused_before_the_new_token_can_be_read(new_node):
     with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port, timeout=20)) as client:
         with open(node.token_file, "wb"):
             client.request("GET", "/api/v1/totals", headers={"Authorization": f"Bearer {old}"})
-            answered, _, _ = select.select([client.sock], [], [], 1)
+            poll = select.poll()
+            poll.register(client.sock, select.POLLIN)
+            answered = poll.poll(1000)
             node.token_file.unlink()
         assert not answered
         assert client.getresponse().status == 401
