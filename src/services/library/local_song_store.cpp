@@ -139,7 +139,8 @@ core::Task<Result<void>> LocalSongStore::verify(core::SongId id, std::uint64_t f
   co_return co_await core::run_on(library_.audio_waiters(), std::move(work));
 }
 
-Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count) {
+Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count,
+                                        bool is_retry) {
   KADENZA_TRY(const auto record, library_.record(id));
   const auto there = [](auto read) {
     if (!read && read.error().code == Errc::kNotFound) read.error().code = Errc::kCorrupted;
@@ -166,8 +167,8 @@ Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t fi
   for (auto chunk = first; chunk < end; ++chunk) {
     const auto read = blobs::read_verified_chunk(blob, chunk, record->chunks[chunk], scratch);
     if (read) continue;
-    if (read.error().code == Errc::kCorrupted && !note_corrupt_audio(record->song, blob))
-      return verify_now(id, first, count);
+    if (read.error().code == Errc::kCorrupted && !note_corrupt_audio(record->song, blob) && !is_retry)
+      return verify_now(id, first, count, true);
     return std::unexpected(read.error());
   }
   return verify_cover();

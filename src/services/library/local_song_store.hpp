@@ -74,7 +74,8 @@ class LocalSongStore final : public SongStore {
   core::Result<Inventory> inventory_now();
   core::Result<void> remove_now(const core::SongId& id, const core::Digest& audio,
                                 const core::Song* version = nullptr);
-  core::Result<void> verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count);
+  core::Result<void> verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count,
+                                bool is_retry = false);
 
   LocalLibrary::Parts& library_;
   std::atomic<bool> corruption_seen_ = false;
