@@ -325,14 +325,18 @@ def test_erasing_a_file_without_a_backup_spares_the_friends_upload_that_it_overw
     wait_equal(lambda: [song["audio_hash"] for song in items(ben, "/songs")], hashes(uploaded), "the upload is listed")
 
 
-def test_an_upgraded_file_that_never_had_a_backup_is_not_lost_after_a_restart(world):
+@pytest.mark.parametrize("scanned_between", [False, True], ids=["one_scan", "two_scans"])
+def test_an_upgraded_file_that_never_had_a_backup_is_not_lost_after_a_restart(world, scanned_between):
     world.common_options = []
     ana, ben = world.join(), world.join()
     back_up(ana, album("Kept", 20, tracks=1))
     world.stop(ben)
     scan(ana, album("Tides", 0, tracks=1))
+    better = album("Tides", 0, extension="flac", tracks=1)
     (ana.disk.root / "Tides/1.mp3").unlink()
-    scan(ana, better := album("Tides", 0, extension="flac", tracks=1))
+    if scanned_between:
+        scan(ana, {})
+    scan(ana, better)
     assert hashes(better) in played(ana)
     world.stop(ana)
     world.start(ana)
@@ -342,3 +346,23 @@ def test_an_upgraded_file_that_never_had_a_backup_is_not_lost_after_a_restart(wo
     wait_for_none(lambda: set(hashes(better)) - ben.blobs().keys(), "Ben stores the better file")
     wait_for_none(lambda: control(ana, "health")["lost_files"]["count"], "no file is reported as lost")
     assert alternates(ana) == []
+
+
+def test_a_song_that_was_deleted_before_its_backup_is_marked_missing_after_a_restart(world):
+    world.common_options = []
+    ana, ben = world.join(), world.join()
+    back_up(ana, kept := album("Kept", 20, tracks=2))
+    world.stop(ben)
+    scan(ana, album("Tides", 0, tracks=1))
+    for path in ("Tides/1.mp3", "Kept/1.mp3"):
+        (ana.disk.root / path).unlink()
+    scan(ana, {})
+    world.stop(ana)
+    world.start(ana)
+    scan(ana, {})
+    world.start(ben)
+    world.connect()
+    wait_equal(lambda: [title for title, song in collection.songs(ana).items() if song.get("missing")], ["Tides 1"],
+               "only the song without a backup is missing")
+    wait_for_none(lambda: control(ana, "health")["lost_files"]["count"], "no file is reported as lost")
+    assert ana.audio(collection.songs(ana)["Kept 1"]["id"]).content == kept["Kept/1.mp3"]

@@ -108,7 +108,8 @@ Task<bool> Replicator::try_to_mark_missing(core::Song song, core::Deadline deadl
 }
 
 Task<void> Replicator::note_copy_lost(core::Song row, core::Deadline deadline) {
-  const bool settled = co_await try_to_mark_missing(row, deadline);
+  bool settled = false;
+  if (parts_.clock.now() < deadline) settled = co_await try_to_mark_missing(row, deadline);
   if (settled) co_return;
   lost_copies_.add(shared_from_this(), {row.id, services::catalogue::short_hash(row.audio)},
                    kFolderRetryPause);

@@ -164,10 +164,10 @@ Task<Result<void>> mark_lost_files(FolderState& folder,
   std::size_t next = 0;
   for (const auto& entry : deleted) {
     const auto& audio = entry.second.audio;
-    if (backup.files[next++].readable_as || !backup.complete || context.referenced_songs.is_referenced(audio))
-      continue;
-    KADENZA_CO_TRY_VOID(
-        co_await context.referenced_songs.forget(folder.file(entry.first), audio, context.deadline()));
+    if (backup.files[next++].readable_as || context.referenced_songs.is_referenced(audio)) continue;
+    // Do not wait for an offline node once for each file.
+    const core::Deadline deadline = backup.complete ? context.deadline() : context.clock.now();
+    KADENZA_CO_TRY_VOID(co_await context.referenced_songs.forget(folder.file(entry.first), audio, deadline));
   }
   co_return Result<void>();
 }

@@ -37,8 +37,8 @@ core::Task<core::Result<void>> forget_references(FolderState& folder, std::strin
 bool is_listed_elsewhere(const rules::ingest::KnownFiles& known, const std::string& path,
                          const library::FileSong& file);
 
-/// Marks as missing those of these deleted files that no node has. Deleting one does that too, but needs all
-/// nodes online, and a restart ends its retries.
+/// Marks as missing those of these deleted files that no node has, now or once all nodes are online. Deleting
+/// one does that too, but a restart ends its retries.
 core::Task<core::Result<void>> mark_lost_files(FolderState& folder,
                                                std::multimap<std::string, library::FileSong> deleted);
 

@@ -123,7 +123,7 @@ class ReferencedSongs {
   virtual core::Task<core::Result<void>> move(FolderFile from, FolderFile to, core::Digest audio) = 0;
   /// Removes the reference to a file that is gone, is excluded or has other content. If it was this node's
   /// last copy, repair fetches another one; if there is none, the song is marked missing. No error if it was
-  /// not referenced.
+  /// not referenced. After the deadline, the search for other copies continues in the background.
   virtual core::Task<core::Result<void>> forget(FolderFile file, core::Digest audio,
                                                 core::Deadline deadline) = 0;
   /// Marks a folder as offline or online. A folder that is missing, empty or hung is found offline without

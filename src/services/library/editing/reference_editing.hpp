@@ -25,7 +25,7 @@ class ReferenceReplicas {
   /// Sends a row that is merged here to other nodes, unless they fetch it by themselves.
   virtual core::Task<void> offer_row(core::Song row) = 0;
   /// Call when this node has lost its copy. Marks the song missing if no member has one, now or when all have
-  /// answered.
+  /// answered. If the deadline has passed, the members are asked later.
   virtual core::Task<void> note_copy_lost(core::Song row, core::Deadline deadline) = 0;
   /// Whether this node's reference would count as a copy of the song.
   virtual bool may_be_source(const core::Song& row) const = 0;
