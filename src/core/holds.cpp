@@ -50,7 +50,7 @@ std::optional<Release> parse_release(const Song& hold, const std::string& value)
   std::istringstream text(value);
   std::string head, cause, node, successor;
   Release release;
-  for (std::string* field : {&head, &release.by, &release.host, &release.path})
+  for (std::string* field : {&head, &release.by, &release.host, &release.path, &release.folder_host})
     std::getline(text, *field, '\0');
   std::istringstream words(head);
   std::uint64_t stamp = 0, generation = 0;
@@ -138,7 +138,8 @@ std::string release_value(const Song& hold, const Release& release) {
                      release.folder_node ? release.folder_node->text() : "-",
                      release.successor ? release.successor->text() : "-",
                      static_cast<unsigned>(release.proof)) +
-         '\0' + release.by + '\0' + release.host + '\0' + release.path;
+         '\0' + release.by + '\0' + release.host + '\0' + release.path +
+         (release.folder_host.empty() ? "" : '\0' + release.folder_host);
 }
 
 std::optional<Release> release_of(const Song& row) {

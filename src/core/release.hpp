@@ -50,6 +50,8 @@ struct Release {
   std::uint64_t modified_ns = 0;
   std::string path = {};  ///< relative to the folder; any bytes
   Proof proof = Proof::kNone;
+  /// The name of the folder's node, if another node has forgotten the folder. Empty before 0.8.0.
+  std::string folder_host = {};
 
   std::string_view cause_name() const { return kCauseNames.at(static_cast<std::size_t>(cause)); }
 

@@ -163,14 +163,20 @@ def test_a_friends_forget_does_not_give_up_the_last_backup_of_a_retagged_file(wo
     assert set(hashes(tides)) <= set(bob.blobs())
 
 
-def test_a_friend_who_forgets_a_replaced_nodes_folder_cannot_delete_it(world):
+@pytest.mark.parametrize("forgotten", ["before", "after"])
+def test_a_friend_who_forgets_a_replaced_nodes_folder_cannot_delete_it(world, forgotten):
     bob, ana = world.join(), world.join()
     back_up(ana, files := album("Tides", 0) | {"Tides/booklet.pdf": b"booklet"})
     world.settle(ana)
     ana.disk.die()
+    if forgotten == "before":
+        world.stop(ana)
+        command(bob, "folder", "remove", ana.disk.id, "--forget")
     world.replace_data(ana, as_successor=True)
     world.settle(ana)
-    command(bob, "folder", "remove", ana.disk.id, "--forget")
+    if forgotten == "after":
+        command(bob, "folder", "remove", ana.disk.id, "--forget")
+    world.settle(bob)
     world.settle(ana)
     assert [node.cli_json("trash", "empty", "--yes")["files"] for node in (bob, ana)] == [0, 0]
     assert "a member of this cluster" in said(bob, "folder", "remove", ana.disk.id, "--forget", "--songs", "--yes")

@@ -152,7 +152,9 @@ core::Task<core::Result<void>> check_unused(const Context& context, std::string 
     if (row.source && members.contains(*row.source)) reader = members.at(*row.source);
     const auto release = core::release_of(row);
     if (!release || release->cause != core::Release::Cause::kForgotten || core::is_expired(row)) return;
-    const auto node = release->folder_node;
+    const auto node = library::is_forgotten_by_other(*release)
+                          ? library::responsible_member(*release, context.self, members)
+                          : release->folder_node;
     if (reader.empty() && node && members.contains(*node)) reader = members.at(*node);
   };
   KADENZA_CO_TRY_VOID(co_await context.referenced_songs.visit_holds(id, std::move(note)));
@@ -182,7 +184,8 @@ core::Task<core::Result<std::optional<core::NodeId>>> release_folder(const Conte
                               .by = own ? folder.owner : "",
                               .host = context.node,
                               .folder_node = owners.is_own(folder) ? std::nullopt : owners.member_of(folder),
-                              .proof = own ? core::Release::Proof::kAccepted : core::Release::Proof::kNone};
+                              .proof = own ? core::Release::Proof::kAccepted : core::Release::Proof::kNone,
+                              .folder_host = owners.is_own(folder) ? "" : folder.node};
   std::optional<core::NodeId> former;
   std::set<core::Digest> theirs;
   std::vector<DroppedFile> files;

@@ -272,7 +272,8 @@ class World(Cluster):
 
     def replace_data(self, node, as_successor=False):
         """The node's data disk dies. It is removed, and joins as a new member."""
-        self.stop(node, kill=True)
+        if node in self.running:
+            self.stop(node, kill=True)
         shutil.rmtree(node.data)
         self.backups.pop(node, None)
         removal = ("invite", "--replace") if as_successor else ("remove",)

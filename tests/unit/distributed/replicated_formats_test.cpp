@@ -205,6 +205,7 @@ TEST_F(ReplicatedSongs, HoldsAndTheirReleases) {
       hold = core::folder_hold({song.id, "music"}, song.audio, song.size);
       hold.first_stored = clock_.wall_now();
       release.host = "attic";
+      if (one_in(2)) release.folder_host = "cellar";
       release.folder_node = core::NodeId{digest().bytes};
       release.modified_ns = random_.next();
       release.path = text(4096);

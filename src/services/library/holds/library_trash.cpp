@@ -59,9 +59,7 @@ FolderNode node_of(const Editing& editing, const core::Release& release) {
   if (!self || release.folder_node == self) return FolderNode::kThisNode;
   if (!release.folder_node || editing.replication.is_member(*release.folder_node))
     return FolderNode::kOtherMember;
-  if (is_forgotten_by_other(release)) return FolderNode::kLeft;
-  return relation_to(
-      responsible_member(release.folder_node, release.host, self, editing.replication.member_names()), self);
+  return relation_to(responsible_member(release, self, editing.replication.member_names()), self);
 }
 
 /// Whether nothing outside the trash has the row's bytes or audio.
@@ -169,9 +167,9 @@ Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& ent
                       "Only the node that has this file's library folder can empty it. If you removed the "
                       "folder and another member has forgotten it, wait until the file expires."));
   }
-  // This node takes such files back within a day.
-  const bool forgotten_by_other = is_forgotten_by_other(release) && release.folder_node &&
-                                  release.folder_node == editing.replication.node();
+  // This node takes such files back within a day, or has replaced their node and may still restore them.
+  const bool forgotten_by_other = is_forgotten_by_other(release) && editing.replication.node() &&
+                                  node_of(editing, release) == FolderNode::kThisNode;
   if (force || !forgotten_by_other) return {};
   return core::fail(Errc::kConflict,
                     core::message("trash_kept_forgotten",

@@ -63,4 +63,12 @@ inline bool is_forgotten_by_other(const core::Release& release) {
          release.proof != core::Release::Proof::kAccepted && release.by.empty();
 }
 
+/// The member that answers for the folder of a released file.
+inline std::optional<core::NodeId> responsible_member(const core::Release& release,
+                                                      const std::optional<core::NodeId>& self,
+                                                      const MemberNames& members) {
+  const auto& name = is_forgotten_by_other(release) ? release.folder_host : release.host;
+  return responsible_member(release.folder_node, name, self, members);
+}
+
 }  // namespace kadenza::services::library
