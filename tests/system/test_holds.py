@@ -348,7 +348,8 @@ def test_an_upgraded_file_that_never_had_a_backup_is_not_lost_after_a_restart(wo
     assert alternates(ana) == []
 
 
-def test_a_song_that_was_deleted_before_its_backup_is_marked_missing_after_a_restart(world):
+@pytest.mark.parametrize("folder_is", ["online", "offline"])
+def test_a_song_that_was_deleted_before_its_backup_is_marked_missing_after_a_restart(world, folder_is):
     world.common_options = []
     ana, ben = world.join(), world.join()
     back_up(ana, kept := album("Kept", 20, tracks=2))
@@ -358,8 +359,11 @@ def test_a_song_that_was_deleted_before_its_backup_is_marked_missing_after_a_res
         (ana.disk.root / path).unlink()
     scan(ana, {})
     world.stop(ana)
+    if folder_is == "offline":
+        ana.disk.die()
     world.start(ana)
-    scan(ana, {})
+    if folder_is == "online":
+        scan(ana, {})
     world.start(ben)
     world.connect()
     wait_equal(lambda: [title for title, song in collection.songs(ana).items() if song.get("missing")], ["Tides 1"],

@@ -21,6 +21,7 @@ using core::Result;
 using core::Task;
 
 constexpr auto kCopyProbeTimeout = std::chrono::seconds(5);
+constexpr auto kOnlinePollInterval = std::chrono::seconds(5);
 constexpr auto kFolderRetryPause = std::chrono::seconds(30);
 constexpr auto kReinstateTimeout = std::chrono::hours(6);
 
@@ -112,11 +113,14 @@ Task<void> Replicator::note_copy_lost(core::Song row, core::Deadline deadline) {
   if (parts_.clock.now() < deadline) settled = co_await try_to_mark_missing(row, deadline);
   if (settled) co_return;
   lost_copies_.add(shared_from_this(), {row.id, services::catalogue::short_hash(row.audio)},
-                   kFolderRetryPause);
+                   kOnlinePollInterval);
 }
 
 Task<RowQueue::Retry> Replicator::check_lost_copy(RowQueue::Item item) {
-  if (live_nodes() < parts_.enrolled()) co_return kFolderRetryPause;
+  // The file counts as lost from the last node's return until it is marked. A retry would come too late for
+  // that, since its delay grows with the queue.
+  while (live_nodes() < parts_.enrolled())
+    co_await parts_.timers.sleep_until(parts_.clock.now() + kOnlinePollInterval);
   const auto row = co_await row_of(item.id);
   if (!row || services::catalogue::short_hash(row->audio) != item.file) co_return std::nullopt;
   const bool done = co_await try_to_mark_missing(*row, parts_.clock.now() + kFolderRetryPause);

@@ -264,12 +264,12 @@ bool only_laptops_are_offline(const core::LibraryHealth& health) {
                               [&](const core::NodeHealth& node) { return node.stores && is_down(node); });
 }
 
-void mark_as_lost(Finding& finding, std::uint64_t count, const NodeFacts& facts) {
+void mark_as_lost(Finding& finding, std::uint64_t count, bool may_be_deleted) {
   finding.amount = count;
   finding.command = "health";
   // A busy scan takes seconds to replace a file's version. A file that was deleted while a node was offline
   // is marked as missing up to a minute after that node's return.
-  finding.delay = std::chrono::seconds(facts.folders.deleted_without_copy > 0 ? 120 : 10);
+  finding.delay = std::chrono::seconds(may_be_deleted ? 120 : 10);
 }
 
 AffectedAlbums albums_of_songs(const core::SongSet& songs) {
@@ -300,7 +300,8 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
                       "“kadenza folder prune” if you deleted their files.",
                       facts.health->lost.count),
         {ProblemKind::kFilesLost, "songs"});
-    mark_as_lost(lost, facts.health->lost.count, facts);
+    mark_as_lost(lost, facts.health->lost.count,
+                 facts.folders.deleted_without_copy > 0 || facts.lost_songs_left_folders);
     // That is ordinary, as on a lone node. Their folder tells if there are many.
     if (facts.lost_songs_were_deleted) {
       lost.topic.kind = ProblemKind::kOther;
@@ -333,7 +334,7 @@ void check_held_files(const NodeFacts& facts, Check& check) {
                       "“kadenza song alternate ID HASH --remove”.",
                       health.lost_files.count),
         {ProblemKind::kFilesLost, "files"});
-    mark_as_lost(lost, health.lost_files.count, facts);
+    mark_as_lost(lost, health.lost_files.count, true);
     for (const auto& file : health.lost_files.files) lost.files.insert(std::hash<core::Digest>()(file.hash));
   }
   if (health.unavailable_files.count > 0) {

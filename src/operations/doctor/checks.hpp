@@ -57,6 +57,8 @@ struct NodeFacts {
   std::filesystem::path audio_folder;
   /// Each lost song's file was deleted from its folder before it had a backup.
   bool lost_songs_were_deleted = false;
+  /// Some lost song's file has left its folder, whose node may be about to mark it as missing.
+  bool lost_songs_left_folders = false;
   core::DiskState audio_disk = core::DiskState::kWorking;
   std::optional<std::filesystem::path> read_only_data;  ///< the data folder, if the audio is elsewhere
   core::Result<core::LibraryHealth> health;

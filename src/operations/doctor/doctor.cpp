@@ -44,19 +44,20 @@ std::optional<core::WallTime> expiry_of(const std::filesystem::path& chain) {
 
 /// A song is also marked as missing when its folder is removed. Only that folder's node can tell the two
 /// apart.
-core::Task<bool> were_lost_songs_deleted(services::library::RowStore& store, const NodeFacts& facts) {
-  if (!facts.health || facts.health->lost.names.empty()) co_return false;
+core::Task<void> explain_lost_songs(services::library::RowStore& store, NodeFacts& facts) {
+  if (!facts.health || facts.health->lost.names.empty()) co_return;
   std::vector<core::SongId> ids;
   for (const auto& song : facts.health->lost.names) ids.push_back(song.id);
   const auto rows = co_await store.rows(std::move(ids));
-  if (!rows) co_return false;
+  if (!rows) co_return;
   std::uint64_t own = 0;
   for (const core::Song& row : *rows) {
-    if (!row.missing) co_return false;
     const auto source = core::as_stored(row).source;
+    if (source && !row.source && !row.missing) facts.lost_songs_left_folders = true;
     if (!source || !facts.cluster || source == facts.cluster->network.self) ++own;
   }
-  co_return own <= facts.folders.deleted_without_copy;
+  facts.lost_songs_were_deleted =
+      std::ranges::all_of(*rows, &core::Song::missing) && own <= facts.folders.deleted_without_copy;
 }
 
 }  // namespace
@@ -103,7 +104,7 @@ core::Task<NodeFacts> Doctor::gather() {
   } else {
     co_await gather_health(facts);
   }
-  facts.lost_songs_were_deleted = co_await were_lost_songs_deleted(parts_.library.rows(), facts);
+  co_await explain_lost_songs(parts_.library.rows(), facts);
   if (parts_.domain != nullptr) facts.domain = co_await parts_.domain->findings();
   facts.now = parts_.clock.wall_now();
   facts.node = parts_.node;

@@ -233,8 +233,10 @@ Task<Result<void>> keep_offline_folder(FolderState& folder, bool is_listed) {
   KADENZA_CO_TRY(const auto latest, co_await latest_reader(context, own, context.deadline()));
   if (latest.epoch != settings.epoch) co_return Result<void>();
   std::vector<library::FileSong> files;
-  file_lists::FileVisitor note = [&files](const std::string& path, const KnownFile& file) {
+  std::multimap<std::string, library::FileSong> deleted;
+  file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
     if (has_hold(path)) std::ranges::copy(holds_of(file), std::back_inserter(files));
+    if (const auto held = held_file(file); held && file.deleted) deleted.emplace(path_of_key(path), *held);
   };
   KADENZA_CO_TRY_VOID(
       co_await file_lists::visit_files(context.documents, settings.id, std::move(note), context.deadline()));
@@ -242,7 +244,8 @@ Task<Result<void>> keep_offline_folder(FolderState& folder, bool is_listed) {
     own.epoch = settings.epoch;
     KADENZA_CO_TRY_VOID(co_await file_lists::list_folder(context.documents, own, context.deadline()));
   }
-  co_return co_await keep_forgotten_files(folder, std::move(files));
+  KADENZA_CO_TRY_VOID(co_await keep_forgotten_files(folder, std::move(files)));
+  co_return co_await mark_lost_files(folder, std::move(deleted));
 }
 
 Task<Result<void>> take_holds(FolderState& folder) {

@@ -97,6 +97,20 @@ TEST_F(DoctorChecks, DeletingAFileWithoutABackupIsShownButNotTold) {
   EXPECT_TRUE(diagnose(facts_).front().is_told);
 }
 
+TEST_F(DoctorChecks, AnotherNodeGetsTimeToMarkItsDeletedFilesAsMissing) {
+  const auto waits = [this] { return diagnose(facts_).front().delay > std::chrono::minutes(1); };
+  facts_.health->lost.count = 1;
+  EXPECT_FALSE(waits());
+  facts_.lost_songs_left_folders = true;
+  EXPECT_TRUE(waits());
+
+  facts_.lost_songs_left_folders = false;
+  facts_.health->lost.count = 0;
+  facts_.health->lost_files.count = 1;
+  EXPECT_EQ(problems(), "error held_files_lost");
+  EXPECT_TRUE(waits());
+}
+
 TEST_F(DoctorChecks, NeedsAnIssuerOnline) {
   cluster_.issuers = {node(2)};
   EXPECT_EQ(problems(), "warning single_issuer_online");
