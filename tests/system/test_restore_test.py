@@ -90,6 +90,19 @@ def test_a_friends_deleted_or_corrupt_blobs_are_caught(world, pair, harm):
     wait_passes(ana)
 
 
+def test_one_failed_test_has_every_deleted_blob_copied_again(pair):
+    ana, bob = pair
+    back_up(ana, {f"Tides/{number}.txt": b"page %d" % number for number in range(30)})
+    wait_backed_up(ana)
+    wait_passes(ana)
+    blobs = bob.blobs()
+    for blob in blobs.values():
+        blob.unlink()
+    assert verify(ana)[0] == "failed"
+    wait_for_none(lambda: len(blobs.keys() - bob.blobs().keys()), "Bob has them again")
+    wait_passes(ana)
+
+
 def test_only_the_owner_accepts_and_only_what_is_named(pair):
     ana, bob = pair
     odd = os.fsdecode(b"Caf\xe9 'live'")

@@ -430,7 +430,11 @@ core::Task<Result<v1::ReadReply>> Holder::serve_read(v1::ReadRequest request) {
   KADENZA_CO_TRY(range, inside(range, (*record)->song.size));
   if (request.verify_chunks() > 0) {
     const bool stored = co_await services::library::is_in_store(parts_.store, (*record)->song.audio);
-    if (!stored) co_return not_held();
+    if (!stored) {
+      // Starts the repair of a file that was deleted while it was open, which no read notices.
+      (void)co_await parts_.store.verify(id, 0, 0);
+      co_return not_held();
+    }
     const std::uint64_t count = std::min(request.verify_chunks(), kVerifiedChunksMax);
     KADENZA_CO_TRY_VOID(co_await parts_.store.verify(id, range.offset / core::kChunkBytes, count));
   }

@@ -127,13 +127,28 @@ Task<Result<void>> fetch_files(RemoteBackup& remote, std::string id, std::vector
   co_return Result<void>();
 }
 
-/// Has the other nodes read the copies that have failed before, and those that they have not read since.
 /// Somebody waits for a test in the foreground, so that one leaves the rest of a large folder to the next.
+core::Instant end_of_checks(const Context& context, const RestoreTestRequest& request) {
+  return request.in_background ? core::Instant::max() : context.clock.now() + std::chrono::seconds(30);
+}
+
+/// A node repairs a file that has vanished from its disk once something reads it. Its scrub may take a month.
+Task<void> probe_absent_copies(FolderState& folder, const std::vector<TestedFile>& files,
+                               core::Instant until) {
+  const Context& context = folder.context;
+  for (const TestedFile& file : files) {
+    if (folder.stopping || context.clock.now() > until) break;
+    if (file.expected && !file.copied)
+      (void)co_await context.referenced_songs.verify_backup(folder.settings.id, file.held,
+                                                            context.deadline());
+  }
+}
+
+/// Has the other nodes read the copies that have failed before, and those that they have not read since.
 Task<void> check_all_copies(FolderState& folder, const std::vector<TestedFile>& files,
                             const RestoreTestRequest& request, RestoreTestResult& result) {
   const Context& context = folder.context;
-  const auto until =
-      request.in_background ? core::Instant::max() : context.clock.now() + std::chrono::seconds(30);
+  const auto until = end_of_checks(context, request);
   const PathSet failed(request.failed_paths.begin(), request.failed_paths.end());
   result.unchecked_from = kAllChecked;
   for (const TestedFile& file : files) {
@@ -240,6 +255,7 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
     co_return result;
   }
   if (!all_counted) co_return test_needs_nodes();
+  co_await probe_absent_copies(folder, files, end_of_checks(context, request));
   result.failure = core::message("restore_test_files_missing",
                                  "Files of which the other nodes have no good copy: at least {}, such as {}.",
                                  std::max<std::uint64_t>(without_copy, result.failed_paths.size()),
