@@ -183,6 +183,19 @@ def test_a_friend_who_forgets_a_replaced_nodes_folder_cannot_delete_it(world, fo
     assert world.restored(bob, "trash", "restore", "--folder", ana.disk.id) == files
 
 
+def test_the_deleted_files_of_a_friend_who_has_left_can_be_emptied_too(world):
+    bob, ana = world.join(), world.join()
+    back_up(ana, album("Tides", 0))
+    (ana.disk.root / "Tides/1.mp3").unlink()
+    scan(ana, {})
+    world.settle(ana)
+    world.stop(ana)
+    command(bob, "cluster", "remove", ana.name, "--yes")
+    command(bob, "folder", "remove", ana.disk.id, "--forget", "--songs", "--yes")
+    assert bob.cli_json("trash", "empty", "--yes")["skipped"] == []
+    wait_for_none(bob.blobs, "her music is freed")
+
+
 def test_a_folder_that_was_pruned_whole_can_be_forgotten_with_its_songs(world):
     ana = world.join()
     scan(ana, album("Tides", 0))
@@ -245,6 +258,10 @@ def test_a_machine_that_replaces_one_whose_folder_was_forgotten_is_told_how_to_r
     ana.disk.die()
     command(bob, "folder", "remove", ana.disk.id, "--forget")
     world.replace_data(ana, as_successor=True)
+    assert command(bob, "attic", "purge", ana.disk.id, "--yes")["files"] == 0
     advice = f"folder restore {ana.disk.id} --at DATE --to FOLDER"
     wait_for_none(lambda: advice not in (text := said(ana, "folder", "restore", "--at", then)) and text, "it advises")
     assert world.restored(ana, "folder", "restore", ana.disk.id, "--at", then) == files
+    assert f"trash restore --folder {ana.disk.id} --to" in said(ana, "folder", "restore", "--at", then)
+    world.settle(ana)
+    assert world.restored(ana, "trash", "restore", "--folder", ana.disk.id) == files

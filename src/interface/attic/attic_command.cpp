@@ -59,7 +59,8 @@ void add_attic_command(CommandLine& line) {
       "attic", tr("Show the deleted files that this node keeps for other nodes' folders"));
   attic->require_subcommand(0, 1);
   attic->footer(
-      tr("They give way when the node needs the space. “kadenza folder restore ID --at DATE --to FOLDER” "
+      tr("Files in the attic are deleted when the node needs the space. “kadenza folder restore ID --at DATE "
+         "--to FOLDER” "
          "writes them."));
   CLI::App* purge = attic->add_subcommand("purge", tr("Delete what this node's attic keeps for one folder"));
   purge->add_option("ID")->description(tr("The folder's id, from “kadenza attic”"))->required();

@@ -51,9 +51,13 @@ AtticAnswer purge_attic(Keeper& keeper, const services::folders::Context& contex
            services::folders::Owners(context).node_of({id, about.node, about.root, ""}) ==
                services::library::FolderNode::kLeft;
   };
+  const bool node_left = std::ranges::any_of(keeper.journals(), has_left);
+  // A member needs the journal to restore the files of a folder that somebody has forgotten.
+  auto purge = node_left ? Keeper::Purge::kAll : Keeper::Purge::kAttic;
+  if (core::json_flag(params, "dry_run")) purge = Keeper::Purge::kNothing;
   Keeper::Usage freed;
-  if (!core::json_flag(params, "if_node_left") || std::ranges::any_of(keeper.journals(), has_left)) {
-    KADENZA_CO_TRY(freed, co_await keeper.usage(id, !core::json_flag(params, "dry_run")));
+  if (!core::json_flag(params, "if_node_left") || node_left) {
+    KADENZA_CO_TRY(freed, co_await keeper.usage(id, purge));
   }
   boost::json::object answer{{"files", freed.files}, {"bytes", freed.bytes}};
   co_return answer;

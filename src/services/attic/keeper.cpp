@@ -263,7 +263,7 @@ Task<Result<void>> Keeper::save_running_time() {
   co_return co_await parts_.on_disk(std::move(save));
 }
 
-Task<Result<Keeper::Usage>> Keeper::usage(std::string folder, bool purge) {
+Task<Result<Keeper::Usage>> Keeper::usage(std::string folder, Purge purge) {
   KADENZA_CO_TRY(const auto turn, co_await turn_.acquire(kTurnTimeout));
   const auto found = followers_.find(folder);
   if (found == followers_.end()) {
@@ -277,14 +277,14 @@ Task<Result<Keeper::Usage>> Keeper::usage(std::string folder, bool purge) {
     KADENZA_TRY(const auto files, named_only_by(store, folder, [](const journal::Version&) { return true; }));
     Usage sum{files.size()};
     for (const auto& file : files) sum.bytes += file.second.size;
-    if (purge) KADENZA_TRY_VOID(remove_files(store, files, "purged"));
+    if (purge != Purge::kNothing) KADENZA_TRY_VOID(remove_files(store, files, "purged"));
     return sum;
   };
   KADENZA_CO_TRY(const auto used, co_await parts_.on_disk(std::move(work)));
-  if (!purge) co_return used;
+  if (purge == Purge::kNothing) co_return used;
   auto about = follower.about();
   if (used.files > 0) about.lost = parts_.clock.wall_now();
-  if (!follower.is_listed) about = {.id = folder, .purged = true};
+  if (!follower.is_listed && purge == Purge::kAll) about = {.id = folder, .purged = true};
   KADENZA_CO_TRY_VOID(co_await follower.describe(std::move(about)));
   KADENZA_CO_TRY_VOID(co_await follower.revise(false));
   co_return used;

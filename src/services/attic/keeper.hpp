@@ -33,9 +33,13 @@ class Keeper {
   std::vector<rules::journal::About> journals() const;
   /// Runs a round now. Errors are those of the disk.
   core::Task<core::Result<void>> refresh(bool ask = true);
-  /// What the attic keeps for this folder alone. `purge` deletes that and, if the folder is forgotten, its
-  /// journal and what is still to come. kNotFound without a journal.
-  core::Task<core::Result<Usage>> usage(std::string folder, bool purge = false);
+  enum class Purge : std::uint8_t {
+    kNothing,
+    kAttic,
+    kAll,  ///< if the folder is forgotten, also its journal and the files that are still in the trash
+  };
+  /// What the attic keeps for this folder alone, before the purge. kNotFound without a journal.
+  core::Task<core::Result<Usage>> usage(std::string folder, Purge purge = Purge::kNothing);
 
  private:
   core::Task<void> run_rounds();

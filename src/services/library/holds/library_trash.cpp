@@ -57,7 +57,7 @@ Task<Result<RelatedRows>> related_rows(const Editing& editing, std::span<const S
 FolderNode node_of(const Editing& editing, const core::Release& release) {
   const auto self = editing.replication.node();
   if (!self || release.folder_node == self) return FolderNode::kThisNode;
-  if (!release.folder_node || editing.replication.is_member(*release.folder_node))
+  if (release.folder_node ? editing.replication.is_member(*release.folder_node) : release.folder_host.empty())
     return FolderNode::kOtherMember;
   return relation_to(responsible_member(release, self, editing.replication.member_names()), self);
 }
