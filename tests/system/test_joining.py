@@ -205,6 +205,8 @@ def test_a_library_waits_until_the_cluster_is_upgraded(world, pre_holds_released
     his = single("His", 10)
     scan(friend, his)
     before = (friend.data / "membership").read_bytes()
+    # A founder of that release announces its URLs and level a second after it is ready.
+    wait_equal(lambda: home.url.encode() in (home.data / "cluster-document").read_bytes(), True, "it has announced")
     give_token(friend, home)
     assert f"{home.name}. Upgrade them" in refusal(friend)
     assert (friend.data / "membership").read_bytes() == before
