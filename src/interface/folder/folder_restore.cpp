@@ -52,12 +52,11 @@ std::string add_command_for(const RestoreOptions& options, const boost::json::va
 
 std::string forgotten_advice(const RestoreOptions& options, const boost::json::value& folder) {
   const auto id = text_of(folder, "id"), path = text_of(folder, "path");
-  return trf("The folder {} was forgotten. To restore it, run: {}", path.empty() ? id : path,
-             folder_command_for(options, "restore " + id + " --at DATE --to FOLDER")) +
-         '\n' +
-         trf("For 30 days, “kadenza trash restore --folder {} --to FOLDER” also writes its deleted files and "
-             "earlier versions. After either command, run “kadenza folder add FOLDER” to back it up again.",
-             id);
+  return trf(
+      "The folder {} was forgotten. For 30 days, “kadenza trash restore --folder {} --to FOLDER” writes its "
+      "whole backup, including deleted files. After a restore, “kadenza folder add FOLDER” starts a new "
+      "backup. To get the folder as it was on a date, run: {}",
+      path.empty() ? id : path, id, folder_command_for(options, "restore " + id + " --at DATE --to FOLDER"));
 }
 
 void print_omissions(const boost::json::value& report, Console& console) {
