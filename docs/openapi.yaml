@@ -2650,6 +2650,7 @@ components:
         path_base32: { type: string, description: The exact bytes of the path. }
         modified_ns: { type: integer, description: The file's modification time. }
         foreign: { type: boolean, description: From another member's folder. Only that member's node can empty it. }
+        forgotten_by_other: { type: boolean, description: From a folder of this node that another node has forgotten. It is emptied only with `force`. }
         last_copy: { type: boolean, description: Nothing outside the trash has its bytes or audio. }
     Trash:
       type: object

@@ -25,6 +25,8 @@ struct TrashEntry {
   std::string folder;        ///< the id of the library folder that held it; empty if a song did
   bool foreign = false;      ///< from another member's folder, so Trash::empty() skips it
   bool last_copy = false;    ///< nothing outside the trash has its bytes or audio
+  /// From a folder of this node that another node has forgotten, so Trash::empty() skips it unless forced.
+  bool forgotten_by_other = false;
 };
 
 /// Audio that a song keeps beside the file that it plays.

@@ -55,7 +55,8 @@ void write_trash_entry(JsonWriter& json, const core::TrashEntry& entry) {
     json.member("artist", tags.artist).member("album", tags.album).end_object();
   }
   if (!entry.folder.empty()) json.member("folder", entry.folder);
-  json.member("foreign", entry.foreign).member("last_copy", entry.last_copy).end_object();
+  json.member("foreign", entry.foreign).member("forgotten_by_other", entry.forgotten_by_other);
+  json.member("last_copy", entry.last_copy).end_object();
 }
 
 core::Result<std::vector<core::SongId>> trash_ids_in(const boost::json::object& body) {

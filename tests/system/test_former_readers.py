@@ -178,7 +178,10 @@ def test_a_friend_who_forgets_a_replaced_nodes_folder_cannot_delete_it(world, fo
         command(bob, "folder", "remove", ana.disk.id, "--forget")
     world.settle(bob)
     world.settle(ana)
-    assert [node.cli_json("trash", "empty", "--yes")["files"] for node in (bob, ana)] == [0, 0]
+    for node in (bob, ana):
+        assert node.cli_json("trash", "empty", "--dry-run")["preview"]["albums"] == []
+        emptied = node.cli_json("trash", "empty", "--yes")
+        assert (emptied["files"], len(emptied["skipped"])) == (0, len(files))
     assert "a member of this cluster" in said(bob, "folder", "remove", ana.disk.id, "--forget", "--songs", "--yes")
     assert world.restored(bob, "trash", "restore", "--folder", ana.disk.id) == files
 

@@ -196,6 +196,12 @@ std::optional<core::Message> reason_to_keep(const boost::json::value& entry, boo
                          "Only the node that has this file's library folder can empty it. If you removed the "
                          "folder and another member has forgotten it, wait until the file expires.");
   }
+  if (!named && core::json_flag(entry, "forgotten_by_other")) {
+    return core::message("trash_kept_forgotten",
+                         "The node {} has forgotten a folder of this node, and this may be the "
+                         "file's only copy. To delete it anyway, run: kadenza trash empty {}",
+                         text_of(entry, "released_on"), text_of(entry, "id"));
+  }
   if (named || text_of(entry, "cause") != "unlisted") return std::nullopt;
   return core::message("trash_kept_unlisted",
                        "Its song was removed without knowledge of this file. To delete it, give its id.");

@@ -22,7 +22,9 @@
   let skipReasons = $state.raw<string[]>([]);
   const answer = new Answer(async () => (trash = await listTrash()).items);
   const entries = $derived(answer.value ?? []);
-  const deletable = $derived(entries.filter(({ foreign, cause }) => !foreign && cause !== 'unlisted'));
+  const deletable = $derived(
+    entries.filter((entry) => !entry.foreign && !entry.forgotten_by_other && entry.cause !== 'unlisted'),
+  );
   const hasAlbum = $derived(entries.filter(({ cause, song }) => cause === 'removed' && song?.album).length > 1);
 
   const name = ({ path, song, hash }: TrashEntry) => path?.split('/').at(-1) ?? song?.title ?? hash;
@@ -42,6 +44,7 @@
       bytes(size),
       expires ? t('trash.until', { date: date(expires) }) : t('trash.no_limit'),
       foreign && t('trash.foreign'),
+      entry.forgotten_by_other && t('trash.forgotten_by_other'),
     );
   }
 

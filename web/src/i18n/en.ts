@@ -1080,6 +1080,7 @@ export const messages = {
   'trash.by': '{why} by {who}',
   'trash.until': 'Kept until {date}',
   'trash.no_limit': 'Kept until you delete it',
+  'trash.forgotten_by_other': 'Another node forgot your folder: emptying skips it',
   'trash.foreign': 'From another member’s folder: emptying skips it',
   'trash.total': { one: 'Total: {n} file ({size})', other: 'Total: {n} files ({size})' },
   'trash.albums': 'Restore an album',

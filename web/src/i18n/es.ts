@@ -1077,6 +1077,7 @@ export const messages: Messages = {
   'trash.by': '{why} por {who}',
   'trash.until': 'Se conserva hasta el {date}',
   'trash.no_limit': 'Se conserva hasta que lo elimines',
+  'trash.forgotten_by_other': 'Otro nodo olvidó tu carpeta: se omite al vaciar',
   'trash.foreign': 'De la carpeta de otro miembro: se omite al vaciar',
   'trash.total': { one: 'Total: {n} archivo ({size})', other: 'Total: {n} archivos ({size})' },
   'trash.albums': 'Restaurar un álbum',

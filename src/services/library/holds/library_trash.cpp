@@ -110,7 +110,11 @@ std::optional<core::TrashEntry> trash_entry(const Editing& editing, const Song& 
       const Song& next = related.at(*release->successor);
       if (next.audio == row.audio && core::is_active_hold(next)) return std::nullopt;
     }
-    entry.foreign = permission(FolderAction::kEmptyTrash, node_of(editing, *release)) != Permission::kAllowed;
+    const FolderNode node = node_of(editing, *release);
+    entry.foreign = permission(FolderAction::kEmptyTrash, node) != Permission::kAllowed;
+    // This node takes such files back within a day, or has replaced their node and may still restore them.
+    entry.forgotten_by_other =
+        is_forgotten_by_other(*release) && editing.replication.node() && node == FolderNode::kThisNode;
   } else if (hold) {
     const bool is_its_audio = song && song->audio == row.audio && !core::is_expired(*song);
     const bool is_alternate = !release && (!song || !song->removed);
@@ -158,8 +162,7 @@ Task<Result<bool>> confirm_held_file(const Editing& editing, Song hold, core::De
 }
 
 /// Only a folder's own node may shorten the time that its files have in the trash.
-Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& entry, bool force) {
-  const core::Release& release = entry.release;
+Result<void> check_may_empty(const core::TrashEntry& entry, bool force) {
   if (entry.foreign) {
     return core::fail(
         Errc::kForbidden,
@@ -167,15 +170,12 @@ Result<void> check_may_empty(const Editing& editing, const core::TrashEntry& ent
                       "Only the node that has this file's library folder can empty it. If you removed the "
                       "folder and another member has forgotten it, wait until the file expires."));
   }
-  // This node takes such files back within a day, or has replaced their node and may still restore them.
-  const bool forgotten_by_other = is_forgotten_by_other(release) && editing.replication.node() &&
-                                  node_of(editing, release) == FolderNode::kThisNode;
-  if (force || !forgotten_by_other) return {};
+  if (force || !entry.forgotten_by_other) return {};
   return core::fail(Errc::kConflict,
                     core::message("trash_kept_forgotten",
                                   "The node {} has forgotten a folder of this node, and this may be the "
                                   "file's only copy. To delete it anyway, run: kadenza trash empty {}",
-                                  release.host, entry.id.text()));
+                                  entry.release.host, entry.id.text()));
 }
 
 using FilesByFolder = std::map<std::string, std::vector<core::Digest>>;
@@ -185,7 +185,7 @@ using FilesByFolder = std::map<std::string, std::vector<core::Digest>>;
 Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, core::Principal by,
                                        core::Deadline deadline, bool force, FilesByFolder& ended) {
   KADENZA_CO_TRY(auto found, co_await find_trashed(editing, id));
-  KADENZA_CO_TRY_VOID(check_may_empty(editing, found.entry, force));
+  KADENZA_CO_TRY_VOID(check_may_empty(found.entry, force));
   if (found.entry.release.cause == Cause::kUnlisted) {
     // Its song may have been restored on a node whose rows have not arrived here.
     KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(*found.entry.song, deadline));
