@@ -65,8 +65,11 @@ void print_scrub(Console& console, const boost::json::value& scrub) {
                     since.substr(0, since.find('T')), percent))
       << '\n';
   if (const auto skipped = core::json_number(scrub, "skipped"); skipped > 0)
-    console.out << trf("Files that the last scrub could not read: {}. Run “kadenza doctor”.", skipped)
-                << '\n';
+    console.out
+        << trf("Files that the last scrub could not read: {}. The next one tries them again. If their "
+               "folder or disk is still offline, “kadenza doctor” names it.",
+               skipped)
+        << '\n';
 }
 
 void print_song_set(Console& console, const boost::json::value& set, const std::string& heading) {

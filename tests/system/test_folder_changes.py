@@ -44,6 +44,14 @@ def retagged(content, md5=True):
     return stream.getvalue()
 
 
+def untagged(content):
+    stream = io.BytesIO(content)
+    file = FLAC(stream)
+    stream.seek(0)
+    file.delete(stream)
+    return stream.getvalue()
+
+
 def long_flac(seed):
     """A scan decodes only its first and last five seconds."""
     return flac(seed, 14, track=seed, title=f"Long {seed}", artist="Ana")
@@ -174,6 +182,20 @@ def test_an_original_whose_retag_was_never_copied_returns_with_its_earlier_tags(
     assert ana.disk.status()["Tides/1.mp3"]["reason"]["message_id"] == "folder_changed_kept"
     assert command(ana, "folder", "repair", "--changed")["repaired"] == 1
     assert tree(ana.disk.root).items() >= good.items()
+
+
+def test_no_repair_is_advised_for_changes_whose_earlier_versions_have_no_backup(world):
+    ana = world.join()
+    scan(ana, album("Tides", 10, tracks=1) | {"Long/1.flac": long_flac(1)})
+    scan(ana, album("Tides", 20, tracks=1) | {"Long/1.flac": untagged(long_flac(1))})
+    assert flagged(ana, "changed") == ["Long/1.flac", "Tides/1.mp3"]
+    status = " ".join(ana.cli("folder", "status", "--data", ana.data).stdout.split())
+    assert status.count("never backed up") == 2 and "folder repair" not in status, status
+    problems = json.dumps(ana.json("/safety"))
+    assert "risk_no_earlier_versions" in problems and "folder repair" not in problems and "remedy_tags" not in problems
+    command(ana, "folder", "accept", ana.disk.root / "Tides/1.mp3", "--yes")
+    command(ana, "folder", "accept", ana.disk.root / "Long/1.flac", "--yes")
+    assert flagged(ana, "changed") == []
 
 
 def test_a_repair_does_not_bring_damage_back(world):

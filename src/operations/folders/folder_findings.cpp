@@ -117,6 +117,7 @@ class FolderFindings {
       finding.topic = topic(ProblemKind::kTagsRemoved);
       finding.amount = folder_.coverage->stripped.count;
       finding.albums = albums_of_files(folder_.coverage->stripped);
+      if (folder_.coverage->original_bytes == 0) mark_without_backup(finding);
     } else if (notice.kind == "forgotten") {
       finding.topic = topic(ProblemKind::kFolderForgotten);
     } else if (notice.kind == "no_notifications") {

@@ -45,7 +45,7 @@ core::Message no_online_copy() {
   return core::message(
       "folder_restore_no_copy",
       "No online node has a copy. If a node or disk is offline, restore again when it is back. "
-      "For an earlier version, see “kadenza trash list” or restore with --originals.");
+      "If an earlier version was backed up, “kadenza trash list” or a restore with --originals has it.");
 }
 
 core::Message only_tracks_stored() {

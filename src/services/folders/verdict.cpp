@@ -105,28 +105,43 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderSettings& settings
                     coverage.unchanged_for / std::chrono::minutes(1), online)};
 }
 
+core::Message changed_notice(const FolderCoverage& coverage) {
+  if (coverage.original_bytes == 0) {
+    return core::message("folder_notice_changed_no_backup",
+                         "Files whose audio has changed: {} ({}). Their earlier versions were never backed "
+                         "up. If you meant the change, run “kadenza folder accept PATH”.",
+                         coverage.altered.count, first_paths(coverage.altered));
+  }
+  return core::message("folder_notice_changed",
+                       "Files whose audio has changed: {} ({}). The backup keeps {} MB of their "
+                       "earlier versions. Listen to each: “kadenza folder repair FILE” undoes the "
+                       "change, and “kadenza folder accept PATH” gives up the earlier audio.",
+                       coverage.altered.count, first_paths(coverage.altered),
+                       (coverage.original_bytes + kMegabyte - 1) / kMegabyte);
+}
+
+core::Message tags_removed_notice(const FolderSettings& settings, const FolderCoverage& coverage) {
+  if (coverage.original_bytes == 0) {
+    return core::message("folder_notice_tags_removed_no_backup",
+                         "Files that have lost all their tags: {} ({}). Their tagged versions were never "
+                         "backed up. Tag the files again, or run “kadenza folder accept PATH”.",
+                         coverage.stripped.count, first_paths(coverage.stripped));
+  }
+  const auto& first = coverage.stripped.files.front().path;
+  const std::string directory(rules::ingest::folder_of(first));
+  return core::message("folder_notice_tags_removed",
+                       "Files that have lost all their tags: {} ({}). The backup keeps the "
+                       "tagged versions until you tag the files again or accept them. "
+                       "“kadenza folder repair --changed {}” writes those of one album back.",
+                       coverage.stripped.count, first_paths(coverage.stripped),
+                       place_argument(settings, directory.empty() ? first : directory));
+}
+
 std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const FolderCoverage& coverage) {
   std::vector<Verdict::Cause> notices;
-  if (coverage.altered.count > 0) {
-    notices.push_back(
-        {"changed", core::message("folder_notice_changed",
-                                  "Files whose audio has changed: {} ({}). The backup keeps {} MB of their "
-                                  "earlier versions. Listen to each: “kadenza folder repair FILE” undoes the "
-                                  "change, and “kadenza folder accept PATH” gives up the earlier audio.",
-                                  coverage.altered.count, first_paths(coverage.altered),
-                                  (coverage.original_bytes + kMegabyte - 1) / kMegabyte)});
-  }
-  if (coverage.stripped.count > 0) {
-    const auto& first = coverage.stripped.files.front().path;
-    const std::string directory(rules::ingest::folder_of(first));
-    notices.push_back(
-        {"tags_removed", core::message("folder_notice_tags_removed",
-                                       "Files that have lost all their tags: {} ({}). The backup keeps the "
-                                       "tagged versions until you tag the files again or accept them. "
-                                       "“kadenza folder repair --changed {}” writes those of one album back.",
-                                       coverage.stripped.count, first_paths(coverage.stripped),
-                                       place_argument(settings, directory.empty() ? first : directory))});
-  }
+  if (coverage.altered.count > 0) notices.push_back({"changed", changed_notice(coverage)});
+  if (coverage.stripped.count > 0)
+    notices.push_back({"tags_removed", tags_removed_notice(settings, coverage)});
   if (const Vanished& vanished = coverage.vanished; vanished.by_album) {
     std::string commands;
     for (const std::string& album : vanished.albums)
@@ -242,8 +257,9 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
     causes.push_back(
         {"damaged",
          core::message("folder_backup_damaged",
-                       "Files that seem damaged: {} ({}). “kadenza folder repair” writes the good "
-                       "versions back; “kadenza folder accept FILE” keeps a change that you meant.",
+                       "Files that seem damaged: {} ({}). “kadenza folder repair” writes back the good "
+                       "versions that were backed up; replace the others. “kadenza folder accept FILE” keeps "
+                       "a change that you meant.",
                        coverage->suspect.count, first_paths(coverage->suspect))});
   }
   return verdict;
