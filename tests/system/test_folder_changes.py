@@ -4,6 +4,7 @@ import io
 import json
 import os
 import random
+import shutil
 
 import pytest
 from fixtures import collection, mp3
@@ -196,6 +197,16 @@ def test_no_repair_is_advised_for_changes_whose_earlier_versions_have_no_backup(
     command(ana, "folder", "accept", ana.disk.root / "Tides/1.mp3", "--yes")
     command(ana, "folder", "accept", ana.disk.root / "Long/1.flac", "--yes")
     assert flagged(ana, "changed") == []
+
+
+def test_emptying_the_trash_counts_a_pruned_song_once(world):
+    ana, _ = world.join(), world.join()
+    back_up(ana, album("Tides", 0) | album("Kept", 10))
+    shutil.rmtree(ana.disk.root / "Tides")
+    scan(ana, {})
+    command(ana, "folder", "prune", "--all", "--yes")
+    printed = ana.cli("trash", "empty", "--yes").stdout
+    assert "Total: 3 files" in printed and "Deleted: 3 files" in printed
 
 
 def test_a_repair_does_not_bring_damage_back(world):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A node that does not read a folder, or no longer does, cannot undo the work of the one that does."""
+import os
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 
@@ -268,3 +269,17 @@ def test_a_machine_that_replaces_one_whose_folder_was_forgotten_is_told_how_to_r
     assert f"trash restore --folder {ana.disk.id} --to" in said(ana, "folder", "restore", "--at", then)
     world.settle(ana)
     assert world.restored(ana, "trash", "restore", "--folder", ana.disk.id) == files
+
+
+def test_a_forgotten_folder_returns_from_the_trash_with_its_last_versions(world):
+    bob, ana = world.join(), world.join()
+    back_up(ana, good := album("Tides", 0))
+    back_up(ana, album("Tides", 0, genre="Folk"))
+    for path, content in good.items():  # as a repair does
+        (ana.disk.root / path).write_bytes(content)
+        os.utime(ana.disk.root / path, (1e9, 1e9))
+    back_up(ana, {})
+    command(ana, "folder", "remove", ana.disk.id, "--forget")
+    world.settle(bob)
+    restored = world.restored(bob, "trash", "restore", "--folder", ana.disk.id)
+    assert len(restored) == 2 * len(good) and restored.items() >= good.items()

@@ -188,6 +188,7 @@ ExitCode run_trash_restore(const TrashRun& run) {
 struct TrashEmptied {
   std::uint64_t files = 0, bytes = 0;
   boost::json::array skipped;
+  std::set<std::string> hashes;  ///< `files` counts entries, of which a file may have several
 };
 
 std::optional<core::Message> reason_to_keep(const boost::json::value& entry, bool named) {
@@ -210,12 +211,14 @@ std::optional<core::Message> reason_to_keep(const boost::json::value& entry, boo
 TrashStep expire_entries(middleware::Client& client, const boost::json::array& entries, bool named,
                          TrashEmptied& emptied) {
   for (std::size_t next = 0; next < entries.size();) {
+    std::map<std::string, std::string> hashes;  // by id
     boost::json::object body;
     if (named) body["force"] = true;
     auto& ids = body["ids"].emplace_array();
     for (std::uint64_t bytes = 0;
          next < entries.size() && ids.size() < kEmptyBatch && bytes < kEmptyBatchBytes; ++next) {
       ids.emplace_back(text_of(entries[next], "id"));
+      hashes.emplace(text_of(entries[next], "id"), text_of(entries[next], "hash"));
       bytes += core::json_number(entries[next], "size");
     }
     std::string target = "/api/v1/trash/empty";
@@ -223,7 +226,11 @@ TrashStep expire_entries(middleware::Client& client, const boost::json::array& e
                                                                 std::move(target), std::move(body)));
     emptied.files += core::json_number(answer, "files");
     emptied.bytes += core::json_number(answer, "bytes");
-    for (const auto& skipped : core::json_items(answer, "skipped")) emptied.skipped.push_back(skipped);
+    for (const auto& skipped : core::json_items(answer, "skipped")) {
+      emptied.skipped.push_back(skipped);
+      hashes.erase(text_of(skipped, "id"));
+    }
+    for (const auto& deleted : hashes) emptied.hashes.insert(deleted.second);
   }
   co_return core::Result<void>();
 }
@@ -305,6 +312,7 @@ ExitCode run_trash_empty(const TrashRun& run) {
   if (run.json) {
     run.console.out << boost::json::serialize(report) << '\n';
   } else {
+    report["files"] = emptied.hashes.size();
     print_emptied(run.console, std::move(report), run.trash.entries);
   }
   if (!ended) return failed(run.console, ended.error(), false);

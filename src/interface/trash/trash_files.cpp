@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -45,14 +46,21 @@ std::string versioned_path(const RestoredFile& file) {
   return path.replace_filename(stem + suffix).string();
 }
 
-/// The newest version of a path keeps its name. Entries with the same name and bytes become one file.
+/// Greater for a later version of a path. A file's own date says little, since a repair restores the old one.
+auto version_rank(const boost::json::value* entry) {
+  return std::tuple(text_of(*entry, "cause") != "overwritten", text_of(*entry, "released"),
+                    core::json_number(*entry, "modified_ns"));
+}
+
+/// The last version of a path keeps its name. Entries with the same name and bytes become one file.
 std::vector<RestoreItem> named_items(const boost::json::array& entries, const RestoreTarget& target) {
-  std::vector<RestoreItem> items, named;
-  for (const auto& entry : entries) items.push_back(trash_item(entry));
-  std::ranges::stable_sort(items, std::greater(),
-                           [](const RestoreItem& item) { return item.file.modified_ns; });
+  std::vector<const boost::json::value*> ranked;
+  for (const auto& entry : entries) ranked.push_back(&entry);
+  std::ranges::stable_sort(ranked, std::greater(), version_rank);
+  std::vector<RestoreItem> named;
   std::map<std::string, core::Digest> taken;
-  for (auto& item : items) {
+  for (const auto* entry : ranked) {
+    auto item = trash_item(*entry);
     const auto other = taken.find(item.file.path);
     const bool collides = other != taken.end()
                               ? other->second != item.file.hash

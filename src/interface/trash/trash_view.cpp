@@ -52,10 +52,11 @@ void print_trash_entries(Console& console, const boost::json::array& entries, st
   Table table({false, false, false, false, false, false});
   table.add({{"ID"}, {tr("CAUSE")}, {tr("BY")}, {tr("SIZE")}, {tr("KEPT UNTIL")}, {tr("FILE")}});
   std::uint64_t bytes = 0;
+  std::set<std::string> files;  // a song and the holds of its file are entries of their own
   for (const auto& entry : entries) {
     const auto size = core::json_number(entry, "size");
     const auto day = text_of(entry, "expires").substr(0, 10);
-    bytes += size;
+    if (files.insert(text_of(entry, "hash")).second) bytes += size;
     table.add({{text_of(entry, "id").substr(0, id_length)},
                {trash_cause_label(text_of(entry, "cause"))},
                {releaser_of(entry)},
@@ -64,7 +65,7 @@ void print_trash_entries(Console& console, const boost::json::array& entries, st
                {trash_entry_name(entry)}});
   }
   table.print(console, 0);
-  console.out << trf("Total: {}.", files_and_size(entries.size(), bytes)) << '\n';
+  console.out << trf("Total: {}.", files_and_size(files.size(), bytes)) << '\n';
 }
 
 void print_trash(Console& console, const boost::json::value& trash) {

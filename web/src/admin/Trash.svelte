@@ -28,10 +28,11 @@
   const hasAlbum = $derived(entries.filter(({ cause, song }) => cause === 'removed' && song?.album).length > 1);
 
   const name = ({ path, song, hash }: TrashEntry) => path?.split('/').at(-1) ?? song?.title ?? hash;
-  const totals = (some: TrashEntry[]) => ({
-    n: some.length,
-    size: bytes(some.reduce((sum, { size }) => sum + size, 0)),
-  });
+  /** A song and the holds of its file are entries of their own, but one file. */
+  function totals(some: TrashEntry[]) {
+    const sizes = new Map(some.map(({ hash, size }) => [hash, size]));
+    return { n: sizes.size, size: bytes([...sizes.values()].reduce((sum, size) => sum + size, 0)) };
+  }
 
   function detail(entry: TrashEntry, group: TrashGroup): string {
     const { path, song, cause, released_by, released_on, size, expires, foreign } = entry;
@@ -68,12 +69,13 @@
 
   /** Deletes only `some`, whatever enters the trash while the dialog is open. */
   function askToDelete(title: string, some: TrashEntry[]) {
-    const others = entries.length - some.length;
+    const others = totals(entries).n - totals(some).n;
     const text = t('trash.confirm', totals(some)) + (others > 0 ? ` ${t('trash.others', { n: others })}` : '');
     confirmAction(title, text, t('action.delete'), async () => {
       const emptied = await emptyTrash(some).finally(answer.load);
       skipReasons = emptied.skipped.map(serverText);
-      toast(t('trash.deleted', { n: emptied.files, size: bytes(emptied.bytes) }));
+      const skipped = new Set(emptied.skipped.map(({ id }) => id));
+      toast(t('trash.deleted', { n: totals(some.filter(({ id }) => !skipped.has(id))).n, size: bytes(emptied.bytes) }));
     });
   }
 </script>
