@@ -20,13 +20,15 @@ namespace {
 
 constexpr std::chrono::seconds kVersionTimeout{5}, kChangedDocumentTimeout{60};
 
-/// Zero if no online replica has the document, or every node is a replica.
-core::Task<std::uint64_t> version_elsewhere(Member& member, const core::Clock& clock, core::DocumentId id) {
+/// Zero if no online replica has the document, every node is a replica, or this one is and has a copy.
+core::Task<std::uint64_t> version_elsewhere(Member& member, const core::Clock& clock, core::DocumentId id,
+                                            bool has_copy) {
   const auto settings = member.settings();
   if (member.enrolled() <= settings.replicas && member.directory().self().capacity_class != 0) co_return 0;
   auto order = placement::by_liveness(co_await member.directory().order(
       documents::partition_of(id, settings.partition_bits), clock.now() + kVersionTimeout));
   order.resize(std::min<std::size_t>(order.size(), settings.replicas));
+  if (has_copy && std::ranges::any_of(order, &placement::Candidate::self)) co_return 0;
   for (const placement::Candidate& node : order) {
     if (node.self || node.silent) continue;
     v1::ReadDocumentRequest request;
@@ -39,12 +41,23 @@ core::Task<std::uint64_t> version_elsewhere(Member& member, const core::Clock& c
   co_return 0;
 }
 
+/// A node that is no longer a replica gets no writes, but keeps its copy until the handoff.
+core::Task<void> update_surplus_copy(Member& member, const core::Clock& clock, core::DocumentId id) {
+  const auto held = member.document_copies().held().find(documents::key_of(id));
+  if (!held) co_return;
+  const auto latest = co_await version_elsewhere(member, clock, id, true);
+  if (latest == 0 || latest == held->version.version) co_return;
+  auto seen = co_await member.documents().get_available(id, clock.now() + kChangedDocumentTimeout);
+  if (seen) (void)co_await member.document_copies().merge(id, std::move(seen->document));
+}
+
 }  // namespace
 
 core::Task<std::optional<services::listeners::Document>> read_changed_document(
     Member& member, const core::Clock& clock, std::string name, std::uint64_t& version, bool ask) {
   const auto id = documents::document_id(name);
   auto& copies = member.document_copies();
+  if (ask) co_await update_surplus_copy(member, clock, id);
   if (const auto held = copies.held().find(documents::key_of(id))) {
     if (held->version.version == version) co_return std::nullopt;
     const auto state = co_await copies.state(id);
@@ -54,7 +67,7 @@ core::Task<std::optional<services::listeners::Document>> read_changed_document(
     co_return document ? std::optional(std::move(*document)) : std::nullopt;
   }
   if (!ask) co_return std::nullopt;
-  const auto latest = co_await version_elsewhere(member, clock, id);
+  const auto latest = co_await version_elsewhere(member, clock, id, false);
   if (latest == 0 || latest == version) co_return std::nullopt;
   auto seen = co_await member.documents().get_available(id, clock.now() + kChangedDocumentTimeout);
   if (!seen || seen->copies == 0) co_return std::nullopt;
