@@ -3,6 +3,7 @@
 import json
 import shutil
 import time
+from random import Random
 
 import pytest
 from attics import Friends, attic, journal, song
@@ -196,6 +197,27 @@ def test_a_nearly_full_disk_keeps_recent_music_but_no_old_tags(world, new_disk):
     wait_until(lambda: "reason: low_space" in friends.bob.log(), "it is logged")
 
 
+def test_a_restore_or_rescue_onto_the_attics_disk_does_not_evict_what_it_needs(world, new_disk):
+    disk = new_disk(megabytes=64)
+    friends = Friends(world, audio=disk.path / "audio")
+    ana, bob = friends.ana, friends.bob
+    friends.write({f"Tides/{n}.pdf": b"%PDF" + Random(n).randbytes(1 << 20) for n in range(4)})
+    before, then = tree(ana.disk.root), f"@{world.moment():.3f}"
+    gone = friends.prune("Tides")
+    world.pass_days(33)
+    space = shutil.disk_usage(disk.path)
+    (disk.path / "other").write_bytes(bytes(space.free - space.total // 10 - (1 << 20)))
+    restore = ("folder", "restore", ana.disk.id, "--at", then, "--data", bob.data)
+    for arguments in (restore, ("rescue", disk.path / "audio")):
+        refused = bob.cli(*arguments, "--to", disk.path / "copy")
+        assert refused.returncode == 1 and "another disk" in refused.stderr, refused
+        assert not list(disk.path.glob("copy/*")) and set(attic(bob)) == gone
+    assert world.restored(bob, *restore[:-2]) == before
+    world.stop(bob)
+    assert bob.cli("rescue", disk.path / "audio", "--to", disk.path / "copy", "--at", then).returncode == 0
+    assert tree(disk.path / "copy" / f"{ana.name}-Music") == before
+
+
 def test_a_drain_reports_the_attic(world):
     friends = Friends(world, "--replicas", 2, others=3)
     friends.prune("Tides")
@@ -221,6 +243,24 @@ def test_a_node_without_a_copy_of_the_list_follows_it(world):
     before, then = tree(friends.ana.disk.root), world.moment()
     friends.prune("Tides")
     assert world.restored(friends.ana, "folder", "restore", "--at", f"@{then:.3f}") == before
+
+
+def test_a_node_whose_copy_of_the_list_has_become_surplus_follows_it(world):
+    world.common_options = []  # so that a restarted node drops no copy for an hour
+    friends = Friends(world, "--replicas", 4, "--write-quorum", 1, others=3)
+    for node in world.others(friends.ana):
+        world.stop(node)
+        world.start(node)
+    command(friends.ana, "cluster", "replication", "--replicas", 1, "--yes")
+    for node in world.running:
+        wait_until(lambda: not control(node, "replication")["changing"], "the change is complete", 120)
+    files = {f"Later/{number}.flac": song(number) for number in range(10, 22)}
+    for path, content in files.items():
+        friends.ana.disk.write(path, content)
+    friends.write({})
+    for node in world.others(friends.ana):
+        stored = set(map(digest, files.values())) & set(node.blobs())
+        wait_until(lambda: all(one.encode() in journal(node) for one in stored), "its journal names its files")
 
 
 def test_the_safety_page_says_how_far_back_a_folder_can_be_restored(world):

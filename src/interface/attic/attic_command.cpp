@@ -36,6 +36,12 @@ ExitCode show_attic(const CommandLine& line, Console& console) {
   return ExitCode::kOk;
 }
 
+const char* journal_warning() {
+  return tr(
+      "If the folder is forgotten and its node has left the cluster, this also deletes the record of its "
+      "paths. It can then no longer be restored with --at or rescued with its names.");
+}
+
 core::Result<boost::json::value> confirm_and_purge(const CommandLine& line, const CLI::App& purge,
                                                    Console& console) {
   const auto id = valid_utf8(purge.get_option("ID")->as<std::string>());
@@ -43,6 +49,7 @@ core::Result<boost::json::value> confirm_and_purge(const CommandLine& line, cons
     KADENZA_TRY(const auto plan,
                 ask_node(line.data_folder(), "attic.purge", {{"folder", id}, {"dry_run", true}}));
     const auto question =
+        std::string(journal_warning()) + '\n' +
         trf("Files to delete: {} ({}). They may be their owner's last copies. Delete them? [y/N] ",
             core::json_number(plan, "files"), attic_size(plan));
     if (line.client.json || ::isatty(STDIN_FILENO) == 0 || !confirms(console, question))
@@ -63,6 +70,7 @@ void add_attic_command(CommandLine& line) {
          "--to FOLDER” "
          "writes them."));
   CLI::App* purge = attic->add_subcommand("purge", tr("Delete what this node's attic keeps for one folder"));
+  purge->footer(journal_warning());
   purge->add_option("ID")->description(tr("The folder's id, from “kadenza attic”"))->required();
   purge->add_flag("--yes")->description(tr("Do not ask for confirmation"));
   line.add_node_options(*purge);

@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "core/json_getters.hpp"
+#include "interface/attic/attic_guard.hpp"
 #include "interface/attic/rescue_plan.hpp"
 #include "interface/command_line.hpp"
 #include "interface/folder/restore_command.hpp"
@@ -151,6 +152,11 @@ core::Result<boost::json::value> rescue_disks(const CommandLine& line, const Res
   const auto to = line.rescue->get_option("--to")->as<std::string>();
   KADENZA_TRY(const auto target, RestoreTarget::open(to, true));
   KADENZA_TRY_VOID(target.check_writable({to}));
+  std::uint64_t absent_bytes = 0;
+  for (const RestoredFile& file : plan.files) {
+    if (plan.copies.contains(file.hash) && !target.look_at(file.path)) absent_bytes += file.size;
+  }
+  for (const auto& root : plan.roots) KADENZA_TRY_VOID(check_attic_is_spared(root, to, absent_bytes));
   KADENZA_TRY(auto report, Rescue(plan, target, console, line.client.json).run());
   report["to"] = valid_utf8(to);
   return report;

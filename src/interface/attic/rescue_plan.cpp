@@ -39,7 +39,7 @@ class RescuePlanner {
   core::Result<RescuePlan> run(const StoredSongs& stored_songs) {
     for (const std::string& disk : request_.disks) KADENZA_TRY_VOID(add_disk(disk));
     std::map<std::string, std::string> names;  // by id
-    for (const auto& root : roots_) {
+    for (const auto& root : plan_.roots) {
       const auto found = journal::list(root);
       if (!found) plan_.errors.push_back(found.error());
       for (const auto& about : found.value_or(std::vector<journal::About>())) {
@@ -72,7 +72,7 @@ class RescuePlanner {
   bool add_root(const std::filesystem::path& folder) {
     for (const auto& root : {folder, folder / "blobs"}) {
       if (std::error_code error; !is_directory(root / "objects", error)) continue;
-      roots_.push_back(root);
+      plan_.roots.push_back(root);
       auto directories = entries(root / "objects");
       std::ranges::move(entries(root / journal::kAtticDirectory), std::back_inserter(directories));
       directories.push_back(root / "quarantine");
@@ -98,7 +98,7 @@ class RescuePlanner {
 
   PathVersions read_folder(const std::string& id) {
     std::vector<std::filesystem::path> files;
-    for (const auto& root : roots_) {
+    for (const auto& root : plan_.roots) {
       const auto file = journal::file_of(root, id);
       const auto read = journal::read_lines(file, [](const auto&) {});
       read ? files.push_back(file) : plan_.errors.push_back(read.error());
@@ -178,7 +178,7 @@ class RescuePlanner {
           portable_name(tags.track > 0 ? fmt::format("{:02} {}", tags.track, tags.title) : tags.title),
           core::file_extension(song.properties.format));
     };
-    for (const auto& root : roots_) {
+    for (const auto& root : plan_.roots) {
       if (const auto read = stored_songs(root, note); !read) plan_.errors.push_back(read.error());
     }
     std::set<std::string> taken;
@@ -205,7 +205,6 @@ class RescuePlanner {
 
   const RescueRequest& request_;
   RescuePlan plan_;
-  std::vector<std::filesystem::path> roots_;
   std::set<core::Digest> named_, written_;
   std::set<std::uint64_t> contents_;  ///< written, or counted as left
 };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
@@ -19,6 +20,7 @@ struct RescueRequest {
 };
 
 struct RescuePlan {
+  std::vector<std::filesystem::path> roots;         ///< the audio folders on the disks
   std::multimap<core::Digest, std::string> copies;  ///< the files on the disks
   std::vector<RestoredFile> files;                  ///< to write; a folder's current ones may have no copy
   std::uint64_t versions_left = 0;  ///< overwritten ones whose audio or bytes are in none of `files`

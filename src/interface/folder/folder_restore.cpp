@@ -16,7 +16,6 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/chrono.h>
 #include <spawn.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -25,6 +24,7 @@
 #include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "core/shell_word.hpp"
+#include "interface/attic/attic_guard.hpp"
 #include "interface/folder/folder_view.hpp"
 #include "interface/folder/restore_reporter.hpp"
 #include "interface/folder/restore_selection.hpp"
@@ -53,10 +53,11 @@ std::string add_command_for(const RestoreOptions& options, const boost::json::va
 std::string forgotten_advice(const RestoreOptions& options, const boost::json::value& folder) {
   const auto id = text_of(folder, "id"), path = text_of(folder, "path");
   return trf(
-      "The folder {} was forgotten. For 30 days, “kadenza trash restore --folder {} --to FOLDER” writes its "
-      "whole backup, including deleted files. After a restore, “kadenza folder add FOLDER” starts a new "
-      "backup. To get the folder as it was on a date, run: {}",
-      path.empty() ? id : path, id, folder_command_for(options, "restore " + id + " --at DATE --to FOLDER"));
+      "The folder {} was forgotten. To get it as it was on a date before that, run “{}”. Then “kadenza "
+      "folder "
+      "add FOLDER” starts a new backup. For 30 days, “kadenza trash restore --folder {} --to FOLDER” also "
+      "writes its deleted files and earlier versions, but identical files only once.",
+      path.empty() ? id : path, folder_command_for(options, "restore " + id + " --at DATE --to FOLDER"), id);
 }
 
 void print_omissions(const boost::json::value& report, Console& console) {
@@ -107,13 +108,6 @@ void expose_to_service(std::string path) {
   pid_t child = 0;
   if (::posix_spawn(&child, program.c_str(), nullptr, nullptr, arguments.data(), environ) == 0)
     ::waitpid(child, nullptr, 0);
-}
-
-bool share_a_disk(const std::filesystem::path& one, const std::filesystem::path& other) {
-  struct stat first {
-  }, second{};
-  return ::stat(one.c_str(), &first) == 0 && ::stat(other.c_str(), &second) == 0 &&
-         first.st_dev == second.st_dev;
 }
 
 bool is_missing_or_empty(const std::filesystem::path& directory) {
@@ -497,6 +491,17 @@ class FolderRestore {
     return {};
   }
 
+  /// The attic's files of other folders give way, as they do to any write.
+  core::Result<void> check_attic(const std::filesystem::path& place, std::uint64_t bytes) const {
+    auto spared = check_attic_is_spared(options_.data / "blobs", place, bytes);
+    if (spared) return {};
+    KADENZA_TRY(const auto attic, ask_node(options_.data, "attic", {}));
+    const auto has_its_files = [this](const boost::json::value& folder) {
+      return text_of(folder, "id") == options_.folder && core::json_number(folder, "files") > 0;
+    };
+    return std::ranges::any_of(list_of(attic, "folders"), has_its_files) ? spared : core::Result<void>();
+  }
+
   core::Result<void> check_space(const Absent& absent) const {
     std::error_code error;
     const auto place = nearest_directory(std::filesystem::path(to_) / options_.within);
@@ -507,7 +512,7 @@ class FolderRestore {
     const auto in_place =
         std::min(absent.bytes, absent.bytes - spare + RestoreReporter::batch_bytes(absent.bytes));
     const auto needed = reads_it_ ? in_place : absent.bytes;
-    if (needed <= space.available) return {};
+    if (needed <= space.available) return options_.at ? check_attic(place, needed) : core::Result<void>();
     if (share_a_disk(place, options_.data / "blobs") && !options_.at) {  // --at may need the attic's files
       const auto freed = ask_node(options_.data, "attic.make_room", {{"bytes", needed}});
       if (freed && core::json_flag(*freed, "fits")) return {};
@@ -581,9 +586,8 @@ ExitCode restore_one_folder(const RestoreOptions& options, const boost::json::va
       !restore_in(restorable, options.folder).is_null()) {
     const core::Error forgotten{
         core::Errc::kNotFound,
-        trf("This folder was forgotten on another node, so its files stay in the trash for only 30 days. Run "
-            "“kadenza trash restore --folder {} --to PATH”, and then “kadenza folder restore {} --cancel”.",
-            options.folder, options.folder)};
+        forgotten_advice(options, boost::json::object{{"id", options.folder}}) + ' ' +
+            trf("Afterwards, run “kadenza folder restore {} --cancel”.", options.folder)};
     return failed(console, forgotten, options.json);
   }
   if (!folder) {

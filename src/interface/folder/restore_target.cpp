@@ -93,6 +93,13 @@ std::string write_advice(int error) {
 
 }  // namespace
 
+bool share_a_disk(const std::filesystem::path& one, const std::filesystem::path& other) {
+  struct stat first {
+  }, second{};
+  return ::stat(one.c_str(), &first) == 0 && ::stat(other.c_str(), &second) == 0 &&
+         first.st_dev == second.st_dev;
+}
+
 core::Result<RestoreTarget> RestoreTarget::open(const std::filesystem::path& root, bool create) {
   std::error_code error;
   if (create) create_for_user(root, error);

@@ -25,6 +25,9 @@ struct RestoredFile {
   std::int64_t modified_ns = 0;  ///< 0: leave the current time
 };
 
+/// False if one of them does not exist.
+bool share_a_disk(const std::filesystem::path& one, const std::filesystem::path& other);
+
 /// A directory into which files are restored. Nothing in it is replaced, no link below it is followed, and
 /// a file gets its name only when it is complete, verified and durable. What root creates gets the owner of
 /// the directory. Blocking; thread-safe.

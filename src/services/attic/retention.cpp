@@ -10,6 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include "rules/journal/attic_space.hpp"
+
 namespace kadenza::services::attic {
 namespace {
 
@@ -79,7 +81,7 @@ void trim(blobs::StoreState& store, std::uint32_t today, std::uint32_t lifetime_
   store.attic().evict(UINT64_MAX, "age",
                       [&](const Attic::File& file) { return is_older(file, lifetime_days); });
   const auto size = store.space().value_or(blobs::StoreState::Space()).size;
-  store.free_up_to(size / Attic::kSparePart, "low_space", [&](const Attic::File& file) {
+  store.free_up_to(journal::attic_spare_bytes(size), "low_space", [&](const Attic::File& file) {
     return is_older(file, file.kind == Attic::Kind::kOther ? kShortestDays : 0);
   });
   store.make_room(0);

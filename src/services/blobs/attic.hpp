@@ -27,8 +27,6 @@ class Attic {
   /// In the order of eviction.
   enum class Kind : std::uint8_t { kSurplus, kDuplicate, kOldTags, kOther };
   static constexpr std::uint32_t kNew = UINT32_MAX;
-  /// With less than this part of the disk free, it keeps only recent files of the last kind.
-  static constexpr std::uint64_t kSparePart = 10;
 
   struct File {
     std::uint64_t size = 0;

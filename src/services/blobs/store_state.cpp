@@ -16,6 +16,7 @@
 #include "core/log.hpp"
 #include "core/message_ids.hpp"
 #include "core/sha256.hpp"
+#include "rules/journal/attic_space.hpp"
 #include "rules/journal/journal.hpp"
 #include "services/blobs/posix_error.hpp"
 
@@ -248,8 +249,8 @@ core::Result<void> StoreState::remove(const core::Digest& digest, Removal reason
   const Attic::File file{static_cast<std::uint64_t>(status.st_size), Attic::kNew, first_kind(reason)};
   // A restore is about to write as much to this disk.
   const auto disk = space().value_or(Space());
-  bool is_kept =
-      may_keep(reason) && (reason != Removal::kDuplicate || disk.unused >= disk.size / Attic::kSparePart);
+  bool is_kept = may_keep(reason) && (reason != Removal::kDuplicate ||
+                                      disk.unused >= rules::journal::attic_spare_bytes(disk.size));
   if (is_kept) {
     auto moved = attic_->take(path() / "objects" / name, digest, file);
     if (!moved && moved.error().code != core::Errc::kNoSpace) return moved;
