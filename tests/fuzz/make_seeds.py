@@ -84,7 +84,8 @@ def ranges():
 def requests():
     for text in ("/api/v1/songs/aaaa/audio?download=1", "/api/v1/search?q=coraz%C3%B3n+roto&songs=30",
                  "http://host/api/v1/albums?order=title&cursor=x", '{"user":"ana","password":"secret"}', '{"code":"a\\u00f1o"}',
-                 '{"action":"skip","id":7,"at_ms":9,"entry":3,"entries":[1],"songs":[],"position_ms":5,"repeat":"all"}'):
+                 '{"action":"skip","id":7,"at_ms":9,"entry":3,"entries":[1],"songs":[],"position_ms":5,"repeat":"all"}',
+                 "*\n@ana\n#3\n"):
         yield text.encode()
 
 
@@ -140,7 +141,7 @@ def file_lists():
 
 def journals():
     yield b"1000 2000 " + b"a" * 52 + b" 9 7 ff Ana/Uno\\0012/..a/01 Tren.mp3"
-    yield b"node attic\npath /music\\0040\nbegan 1\nlost 2\nevicted 3\nalbum Ana/Uno\npurged\n"
+    yield b"node attic\npath /music\\0040\nbegan 1\nlost 2\nevicted 3\nalbum Ana/Uno\nfailure no\\0040space\npurged\n"
 
 
 def deltas():
@@ -161,7 +162,8 @@ def summaries():
 
 def names():
     for text in ("The Björk & Sons, Pt. 2 (2011 Remaster) [feat. Ben]\nAna\nChristmas\n1999-01-02\nHeavy Metal",
-                 "Chapter 3 - Live (Take 2)\nUnknown Artist\nСиница: 20th Deluxe Edition\n\nR&B", "Track 01", "÷"):
+                 "Chapter 3 - Live (Take 2)\nUnknown Artist\nСиница: 20th Deluxe Edition\n\nR&B", "Track 01", "÷",
+                 "\u2800 \u200b", "Ana\u0085"):
         yield text.encode()
 
 
@@ -180,6 +182,7 @@ def samples():
 
 def worker_replies():
     yield b"\0\1" + struct.pack("<3dI?I", -14, 0.9, 6, 0, False, 120) + bytes(range(120))
+    yield (struct.pack("<I", 4) + b"tile") * 4
 
 
 def catalogue_rows():
@@ -215,6 +218,50 @@ def metadata_replies():
                  '{"query":{"pages":[{"extract":"' + "Añá. " * 300 + '","imageinfo":[{"thumburl":"u","extmetadata":'
                  '{"Artist":{"value":"<a b>ñ&amp;</a><style>x</style>"},"LicenseShortName":{"value":"CC0"}}}]}]}}'):
         yield text.encode()
+    # One body that answers every step of a lookup.
+    body = (artist + ',"relations":[{"type":"wikidata","url":{"resource":"https://w/Q1"}}],"release-groups":[],'
+            '"instrumental":false,"plainLyrics":"la","entities":{"Q1":{"sitelinks":{"enwiki":{"title":"Ana"}},'
+            '"claims":{"P18":[{"rank":"normal","mainsnak":{"datavalue":{"value":"a.jpg"}}}]}}},"query":{"pages":[{'
+            '"extract":"Ana sings.","imageinfo":[{"thumburl":"https://upload.wikimedia.org/a.jpg",'
+            '"extmetadata":{"LicenseShortName":{"value":"CC0"}}}]}]}}')
+    for rest in ("\0\0Ana", "/moved\0\0Ana", "https://musicbrainz.org/a\0\0Ana", "\x00120\0Ana",
+                 '\0\0The "A" & B\\, The'):
+        yield f"{body}\0{rest}".encode()
+
+
+def tag_lists():
+    uuid = "00000000-0000-0000-0000-00000000000a"
+    for text in ("Ana/N/A/AC/DC/Teo (words/music)/Face/Off\0Face/Off & Ana", "Ana; Ben | Teo / Eva\0Ana feat. Ben",
+                 f"{uuid}/{uuid.upper()}; x", "USAB12300001/USAB12300002, x", "album/live; ep\0Mixtape/Street"):
+        yield text.encode()
+
+
+def old_id3_tags():
+    """ID3v2.3 with an extended header, which FFmpeg does not write. The second is unsynchronised."""
+    texts = {b"TIT2": b"Tren", b"TPE1": b"AC/DC", b"TCOM": b"Ana/N/A/AC/DC", b"TIT1": b"Suite", b"GRP1": b"Uno",
+             b"TXXX": b"WORK\0Suite"}
+    frames = b"".join(name + struct.pack(">IHB", len(text) + 1, 0, 0) + text for name, text in texts.items())
+    silence = (b"\xff\xfb\x90\0" + bytes(413)) * 8
+    with_checksum = struct.pack(">IHI", 10, 0x8000, 0) + b"\1\xff\0\xe0\2"
+    for flags, header in ((0x40, struct.pack(">IHI", 6, 0, 0)), (0xC0, with_checksum)):
+        size = len(header + frames)
+        yield b"ID3\3\0" + bytes([flags, 0, 0, size >> 7, size & 0x7F]) + header + frames + silence
+
+
+def searches():
+    for text in ("música de los años 80", "the eighties music (Remastered)", "rock from the 1980's by AC/DC",
+                 "dont stop the tra\0[offset:5]\n[00:01.00][00:09]Don’t <00:02.00>stop\n[00:03.00]the night train",
+                 "m n\0a b c d e f g h i j k l m n o p q r s t u v w x y z", "夜の列車\0長い夜の列車に乗る"):
+        yield text.encode()
+
+
+def sites():
+    now = 1_800_000_000_000
+    yield (f"{now - 9} {now - 99} 5\nname home\naddress 11.0.0.1\nrouter r\nhost h\nfull\nzone 7 1\nformer 8 {now}\n\0"
+           "name work\naddress 11.0.0.1\n\0address 11.0.0.1\nrouter r\n\0host h\n\0address 2a00::/56\n").encode()
+    yield (b"Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\n"
+           b"eth0\t00000000\t0101A8C0\t0003\t0\t0\t100\t00000000\n\0"
+           b"IP address HW type Flags HW address Mask Device\n192.168.1.1 0x1 0x2 02:00:00:00:00:01 * eth0\n")
 
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
@@ -224,7 +271,8 @@ SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_
          "radio_sound_vectors_fuzz": sound_vectors, "media_meters_fuzz": samples, "media_messages_fuzz": worker_replies,
          "views_address_range_fuzz": address_ranges, "album_groups_fuzz": albums, "journal_fuzz": journals,
          "domain_parsers_fuzz": domain_texts, "import_readers_fuzz": imports,
-         "metadata_replies_fuzz": metadata_replies,
+         "metadata_replies_fuzz": metadata_replies, "media_tag_lists_fuzz": tag_lists,
+         "media_probe_fuzz": old_id3_tags, "search_text_fuzz": searches, "zones_fuzz": sites,
          "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 
 
@@ -234,7 +282,6 @@ def main():
         (out / fuzzer).mkdir(parents=True, exist_ok=True)
         for number, content in enumerate(seeds()):
             (out / fuzzer / str(number)).write_bytes(content)
-    (out / "media_probe_fuzz").mkdir(exist_ok=True)
     make_media.small(out / "media_probe_fuzz")
 
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Names from tags, in any encoding: none folds to nothing, which would group unrelated albums.
+// Names from tags, in any encoding: none folds to nothing, which would group unrelated albums. An
+// accepted display name is one short line that is not blank.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 #include "core/check.hpp"
+#include "core/display_name.hpp"
 #include "core/folded_names.hpp"
 #include "core/identity.hpp"
 
@@ -18,5 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     KADENZA_CHECK(is_placeholder(folded) || !is_blank);
   }
   (void)variant_marks(name);
+  if (!name.empty() && check_display_name(name))
+    KADENZA_CHECK(!is_blank && size <= kDisplayNameBytesMax &&
+                  name.find_first_of("\r\n") == std::string_view::npos);
   return 0;
 }

@@ -1,3 +1,4 @@
 kadenza_fuzzer(media_messages_fuzz SOURCES messages_fuzz.cpp LINK kadenza_services_media_messages)
 kadenza_fuzzer(media_meters_fuzz SOURCES meters_fuzz.cpp LINK kadenza_services_media_jobs)
 kadenza_fuzzer(media_probe_fuzz SOURCES probe_fuzz.cpp LINK kadenza_services_media_jobs)
+kadenza_fuzzer(media_tag_lists_fuzz SOURCES tag_lists_fuzz.cpp LINK kadenza_services_media_jobs)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// What a worker that a file has taken over may write to the node.
+// What a worker that a file has taken over may write to the node, and the tiles that a worker is sent.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -33,5 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto probe = media::decode_probe(bytes)) check_round_trip(*probe);
   if (const auto facts = media::decode_facts(bytes)) check_round_trip(*facts);
   static_cast<void>(media::decode_image(bytes));
+  const auto tiles = media::encode_tiles(media::decode_tiles(bytes));
+  if (media::encode_tiles(media::decode_tiles(tiles)) != tiles) std::abort();
   return 0;
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Addresses and JSON bodies of requests.
+// Addresses and JSON bodies of requests, and the profile field that says whose music a listener hides.
 #include <boost/json/serialize.hpp>
 
 #include "core/check.hpp"
+#include "core/shown_music.hpp"
 #include "views/listening/session_json.hpp"
 #include "views/request.hpp"
 #include "views/router.hpp"
@@ -19,6 +20,13 @@ const std::vector<Route> kRoutes{
     {http::verb::get, "/api/v1/songs/{id}/audio", Access::kLogIn, nullptr, {}},
 };
 
+void check_hidden(const std::string& field) {
+  using kadenza::core::HiddenSources;
+  const auto hidden = HiddenSources::parse(field), again = HiddenSources::parse(hidden.text());
+  KADENZA_CHECK(again.only_mine == hidden.only_mine && again.people == hidden.people &&
+                again.folders == hidden.folders);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -29,6 +37,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       KADENZA_CHECK(is_clean_utf8(name) && is_clean_utf8(value));
     find_route(kRoutes, http::verb::get, target->segments);
   }
+  check_hidden(std::string(text));
   redacted(text);
   code_points(text, size / 2);
   if (const auto object = parse_json_object(text)) {
