@@ -259,6 +259,7 @@ def sites():
     now = 1_800_000_000_000
     yield (f"{now - 9} {now - 99} 5\nname home\naddress 11.0.0.1\nrouter r\nhost h\nfull\nzone 7 1\nformer 8 {now}\n\0"
            "name work\naddress 11.0.0.1\n\0address 11.0.0.1\nrouter r\n\0host h\n\0address 2a00::/56\n").encode()
+    yield b"-9223372036854775808 9223372036854775807\nname home\n"
     yield (b"Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\n"
            b"eth0\t00000000\t0101A8C0\t0003\t0\t0\t100\t00000000\n\0"
            b"IP address HW type Flags HW address Mask Device\n192.168.1.1 0x1 0x2 02:00:00:00:00:01 * eth0\n")

@@ -40,8 +40,11 @@ std::vector<core::WallTime> read_absences(const crdt::LwwMap& settings, const co
   const auto entry = settings.entries().find(note_key(id, MemberNote::kAbsence));
   if (entry == settings.entries().end() || !entry->second.value) return absences;
   std::istringstream note(*entry->second.value);
-  for (std::int64_t milliseconds = 0; absences.size() < Member::kAbsencesMax && note >> milliseconds;)
-    absences.emplace_back(std::chrono::milliseconds(milliseconds));
+  constexpr std::int64_t kFarFuture = std::int64_t{1} << 48;  // so that no difference overflows
+  for (std::int64_t milliseconds = 0; absences.size() < Member::kAbsencesMax && note >> milliseconds;) {
+    if (milliseconds >= 0 && milliseconds <= kFarFuture)
+      absences.emplace_back(std::chrono::milliseconds(milliseconds));
+  }
   if (absences.empty()) absences.push_back(entry->second.stamp.wall());
   return absences;
 }

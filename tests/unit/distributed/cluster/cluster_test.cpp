@@ -796,6 +796,14 @@ TEST(ClusterAccounts, NoDateComesFromAStamp) {
   EXPECT_EQ(cluster.view(0)->members.at(0).absences, std::vector{now});
 }
 
+TEST(ClusterAccounts, AnAbsenceAtAnImpossibleDateIsIgnored) {
+  Cluster cluster(1);
+  cluster.write(0, put_member(node_id(0), {}));
+  cluster.write(0, put_note(node_id(0), MemberNote::kAbsence, "9223372036854775807 5 -9223372036854775808"));
+  EXPECT_EQ(cluster.view(0)->members.at(0).absences,
+            std::vector{core::WallTime(std::chrono::milliseconds(5))});
+}
+
 TEST(QuorumChange, AppliesOnANodeThatMissedThePreviousChange) {
   Cluster cluster(2);
   for (const std::uint32_t known : {3U, 4U}) {
