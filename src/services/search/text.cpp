@@ -249,14 +249,13 @@ class ChunkReader {
 
   std::size_t read_gram(std::size_t i) {
     const auto& here = chunk_[i];
-    tokens_.push_back({.text = std::string(here.text), .begin = here.begin, .end = here.end, .gram = true});
-    if (i + 1 < chunk_.size() && chunk_[i + 1].kind == Kind::kGram) {
-      const auto& next = chunk_[i + 1];
-      tokens_.push_back({.text = std::string(here.text).append(next.text),
-                         .begin = here.begin,
-                         .end = next.end,
-                         .gram = true});
-    }
+    const auto add = [&](std::string text, const Cluster& last) {
+      core::truncate_utf8(text, kTokenBytesMax);  // a character may have dozens of marks
+      tokens_.push_back({.text = std::move(text), .begin = here.begin, .end = last.end, .gram = true});
+    };
+    add(std::string(here.text), here);
+    if (i + 1 < chunk_.size() && chunk_[i + 1].kind == Kind::kGram)
+      add(std::string(here.text).append(chunk_[i + 1].text), chunk_[i + 1]);
     return i + 1;
   }
 

@@ -80,6 +80,14 @@ TEST(Tokenize, SaysWhereTokensStandInTheOriginal) {
   EXPECT_EQ(text.substr(tokens[1].begin, prefix_end(text, tokens[1], 5) - tokens[1].begin), "Straß");
 }
 
+TEST(Tokenize, CutsACharacterWithManyMarksInAScriptWithoutSpaces) {
+  std::string character = "漢";
+  for (int i = 0; i < 31; ++i) character += "\u0f73";
+  const auto tokens = tokenize(character + character);
+  ASSERT_FALSE(tokens.empty());
+  for (const auto& token : tokens) EXPECT_LE(token.text.size(), kTokenBytesMax);
+}
+
 TEST(Tokenize, TakesAnyBytes) {
   std::mt19937 random(1);
   for (int i = 0; i < 3000; ++i) {
