@@ -165,6 +165,11 @@ def test_id3v23_joins_composers_with_slashes(node, tmp_path, version, written, c
     assert node.stored(path)["composers"] == composers
 
 
+def test_a_huge_composer_tag_of_slashes_does_not_stop_an_upload(node, tmp_path):
+    path = add_frames(track(tmp_path / "a.mp3", "Slashes", "Sol"), id3.TCOM(3, "a/" * 1_000_000), version=3)
+    assert node.stored(path)["composers"][0].startswith("a/a/a")
+
+
 @pytest.mark.parametrize("frames, work", [
     pytest.param([], "", id="beets"),
     pytest.param([id3.TXXX(3, "WORK", "Requiem")], "Requiem", id="beets with a work"),

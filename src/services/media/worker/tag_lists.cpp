@@ -88,6 +88,9 @@ Texts genre_pieces(std::string_view genre) {
 /// ID3v2.3 joins values with '/'. `is_one_name` is asked about a piece together with those that follow it.
 template <class F>
 Texts split_at_slashes(std::string_view joined, F is_one_name) {
+  // The work is quadratic. No real list is this long.
+  constexpr std::size_t kSplitBytesMax = 16U << 10U;
+  if (joined.size() > kSplitBytesMax) return {std::string(joined)};
   Texts names;
   while (!joined.empty() && names.size() < kListMax) {
     auto end = std::min(joined.find('/'), joined.size());
