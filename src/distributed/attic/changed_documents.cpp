@@ -41,14 +41,14 @@ core::Task<std::uint64_t> version_elsewhere(Member& member, const core::Clock& c
   co_return 0;
 }
 
-/// A node that is no longer a replica gets no writes, but keeps its copy until the handoff.
-core::Task<void> update_surplus_copy(Member& member, const core::Clock& clock, core::DocumentId id) {
-  const auto held = member.document_copies().held().find(documents::key_of(id));
-  if (!held) co_return;
-  const auto latest = co_await version_elsewhere(member, clock, id, true);
-  if (latest == 0 || latest == held->version.version) co_return;
+/// The replicas' state, if its version is not `known`.
+core::Task<std::optional<services::listeners::Document>> fetch_if_changed(
+    Member& member, const core::Clock& clock, core::DocumentId id, std::uint64_t known, bool has_copy) {
+  const auto latest = co_await version_elsewhere(member, clock, id, has_copy);
+  if (latest == 0 || latest == known) co_return std::nullopt;
   auto seen = co_await member.documents().get_available(id, clock.now() + kChangedDocumentTimeout);
-  if (seen) (void)co_await member.document_copies().merge(id, std::move(seen->document));
+  if (!seen || seen->copies == 0) co_return std::nullopt;
+  co_return std::move(seen->document);
 }
 
 }  // namespace
@@ -57,22 +57,24 @@ core::Task<std::optional<services::listeners::Document>> read_changed_document(
     Member& member, const core::Clock& clock, std::string name, std::uint64_t& version, bool ask) {
   const auto id = documents::document_id(name);
   auto& copies = member.document_copies();
-  if (ask) co_await update_surplus_copy(member, clock, id);
-  if (const auto held = copies.held().find(documents::key_of(id))) {
-    if (held->version.version == version) co_return std::nullopt;
-    const auto state = co_await copies.state(id);
-    if (!state || !*state) co_return std::nullopt;
-    auto document = documents::decode(**state);
-    version = documents::held_document(id, **state).version.version;
-    co_return document ? std::optional(std::move(*document)) : std::nullopt;
+  if (ask) {
+    const auto own = copies.held().find(documents::key_of(id));
+    auto fetched =
+        co_await fetch_if_changed(member, clock, id, own ? own->version.version : version, own.has_value());
+    if (fetched && !own) {
+      version = documents::held_document(id, documents::encode(*fetched)).version.version;
+      co_return fetched;
+    }
+    // A node that is no longer a replica gets no writes, but keeps its copy until the handoff.
+    if (fetched) (void)co_await copies.merge(id, std::move(*fetched));
   }
-  if (!ask) co_return std::nullopt;
-  const auto latest = co_await version_elsewhere(member, clock, id, false);
-  if (latest == 0 || latest == version) co_return std::nullopt;
-  auto seen = co_await member.documents().get_available(id, clock.now() + kChangedDocumentTimeout);
-  if (!seen || seen->copies == 0) co_return std::nullopt;
-  version = documents::held_document(id, documents::encode(seen->document)).version.version;
-  co_return std::move(seen->document);
+  const auto held = copies.held().find(documents::key_of(id));
+  if (!held || held->version.version == version) co_return std::nullopt;
+  const auto state = co_await copies.state(id);
+  if (!state || !*state) co_return std::nullopt;
+  auto document = documents::decode(**state);
+  version = documents::held_document(id, **state).version.version;
+  co_return document ? std::optional(std::move(*document)) : std::nullopt;
 }
 
 }  // namespace kadenza::distributed
