@@ -343,12 +343,17 @@ def test_a_node_whose_copy_of_the_list_has_become_surplus_follows_it(world):
     command(friends.ana, "cluster", "replication", "--replicas", 1, "--yes")
     for node in world.running:
         wait_until(lambda: not control(node, "replication")["changing"], "the change is complete", 120)
-    files = {f"Later/{number}.flac": song(number) for number in range(10, 22)}
-    for path, content in files.items():
-        friends.ana.disk.write(path, content)
-    friends.write({})
+    wait_until(lambda: sum(node.json("/network")["repair"]["documents"]["surplus"] > 0 for node in world.running) >= 3,
+               "the nodes follow the new placement")
+    # The list has one replica now, so the copies of at least two friends are surplus. Each friend must get a file.
+    files, numbers = set(), iter(range(10, 130))
+    while not all(files & set(node.blobs()) for node in world.others(friends.ana)):
+        for number in [next(numbers) for _ in range(12)]:
+            friends.ana.disk.write(f"Later/{number}.flac", song(number))
+            files.add(digest(song(number)))
+        friends.write({})
     for node in world.others(friends.ana):
-        stored = set(map(digest, files.values())) & set(node.blobs())
+        stored = files & set(node.blobs())
         wait_until(lambda: all(one.encode() in journal(node) for one in stored), "its journal names its files")
 
 
