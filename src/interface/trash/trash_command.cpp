@@ -18,6 +18,7 @@
 #include "core/message_json.hpp"
 #include "core/music_library.hpp"
 #include "core/percent_encoding.hpp"
+#include "core/trash_reasons.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/folder/folder_view.hpp"
@@ -186,23 +187,14 @@ ExitCode run_trash_restore(const TrashRun& run) {
 }
 
 struct TrashEmptied {
-  std::uint64_t files = 0, bytes = 0;
-  boost::json::array skipped;
-  std::set<std::string> hashes;  ///< `files` counts entries, of which a file may have several
+  std::uint64_t files = 0, bytes = 0;  ///< `files` counts entries
+  boost::json::array deleted, skipped;
 };
 
 std::optional<core::Message> reason_to_keep(const boost::json::value& entry, bool named) {
-  if (core::json_flag(entry, "foreign")) {
-    return core::message("trash_entry_foreign",
-                         "Only the node that has this file's library folder can empty it. If you removed the "
-                         "folder and another member has forgotten it, wait until the file expires.");
-  }
-  if (!named && core::json_flag(entry, "forgotten_by_other")) {
-    return core::message("trash_kept_forgotten",
-                         "The node {} has forgotten a folder of this node, and this may be the "
-                         "file's only copy. To delete it anyway, run: kadenza trash empty {}",
-                         text_of(entry, "released_on"), text_of(entry, "id"));
-  }
+  if (core::json_flag(entry, "foreign")) return core::trash_entry_is_foreign();
+  if (!named && core::json_flag(entry, "forgotten_by_other"))
+    return core::trash_entry_is_forgotten(text_of(entry, "released_on"), text_of(entry, "id"));
   if (named || text_of(entry, "cause") != "unlisted") return std::nullopt;
   return core::message("trash_kept_unlisted",
                        "Its song was removed without knowledge of this file. To delete it, give its id.");
@@ -211,14 +203,14 @@ std::optional<core::Message> reason_to_keep(const boost::json::value& entry, boo
 TrashStep expire_entries(middleware::Client& client, const boost::json::array& entries, bool named,
                          TrashEmptied& emptied) {
   for (std::size_t next = 0; next < entries.size();) {
-    std::map<std::string, std::string> hashes;  // by id
+    std::map<std::string, const boost::json::value*> sent;  // by id
     boost::json::object body;
     if (named) body["force"] = true;
     auto& ids = body["ids"].emplace_array();
     for (std::uint64_t bytes = 0;
          next < entries.size() && ids.size() < kEmptyBatch && bytes < kEmptyBatchBytes; ++next) {
       ids.emplace_back(text_of(entries[next], "id"));
-      hashes.emplace(text_of(entries[next], "id"), text_of(entries[next], "hash"));
+      sent.emplace(text_of(entries[next], "id"), &entries[next]);
       bytes += core::json_number(entries[next], "size");
     }
     std::string target = "/api/v1/trash/empty";
@@ -228,25 +220,22 @@ TrashStep expire_entries(middleware::Client& client, const boost::json::array& e
     emptied.bytes += core::json_number(answer, "bytes");
     for (const auto& skipped : core::json_items(answer, "skipped")) {
       emptied.skipped.push_back(skipped);
-      hashes.erase(text_of(skipped, "id"));
+      sent.erase(text_of(skipped, "id"));
     }
-    for (const auto& deleted : hashes) emptied.hashes.insert(deleted.second);
+    for (const auto& deleted : sent) emptied.deleted.push_back(*deleted.second);
   }
   co_return core::Result<void>();
 }
 
 boost::json::value trash_preview(const boost::json::array& entries) {
-  // A song and the holds of its file are entries of their own. One with a path names the file best.
-  std::map<std::string, const boost::json::value*> files;
   std::set<std::string> kept, of_songs;
   for (const auto& entry : entries) {
     const auto hash = text_of(entry, "hash");
-    if (auto& best = files[hash]; best == nullptr || !text_of(entry, "path").empty()) best = &entry;
     if (!core::json_flag(entry, "last_copy", true)) kept.insert(hash);
     if (entry.as_object().contains("song")) of_songs.insert(hash);
   }
   core::LossPreview preview;
-  for (const auto& [hash, entry] : files) {
+  for (const auto& [hash, entry] : trash_files_of(entries)) {
     const auto path = text_of(*entry, "path");
     const auto& song = core::json_member(*entry, "song");
     const std::string name(rules::ingest::name_of(path));
@@ -312,7 +301,7 @@ ExitCode run_trash_empty(const TrashRun& run) {
   if (run.json) {
     run.console.out << boost::json::serialize(report) << '\n';
   } else {
-    report["files"] = emptied.hashes.size();
+    report["files"] = trash_files_of(emptied.deleted).size();
     print_emptied(run.console, std::move(report), run.trash.entries);
   }
   if (!ended) return failed(run.console, ended.error(), false);

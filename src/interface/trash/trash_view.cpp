@@ -48,15 +48,21 @@ std::string trash_entry_name(const boost::json::value& entry) {
                          : text_of(entry, "hash");
 }
 
+std::map<std::string, const boost::json::value*> trash_files_of(const boost::json::array& entries) {
+  std::map<std::string, const boost::json::value*> files;
+  for (const auto& entry : entries) {
+    auto& best = files[text_of(entry, "hash")];
+    if (best == nullptr || !text_of(entry, "path").empty()) best = &entry;
+  }
+  return files;
+}
+
 void print_trash_entries(Console& console, const boost::json::array& entries, std::size_t id_length) {
   Table table({false, false, false, false, false, false});
   table.add({{"ID"}, {tr("CAUSE")}, {tr("BY")}, {tr("SIZE")}, {tr("KEPT UNTIL")}, {tr("FILE")}});
-  std::uint64_t bytes = 0;
-  std::set<std::string> files;  // a song and the holds of its file are entries of their own
   for (const auto& entry : entries) {
     const auto size = core::json_number(entry, "size");
     const auto day = text_of(entry, "expires").substr(0, 10);
-    if (files.insert(text_of(entry, "hash")).second) bytes += size;
     table.add({{text_of(entry, "id").substr(0, id_length)},
                {trash_cause_label(text_of(entry, "cause"))},
                {releaser_of(entry)},
@@ -65,6 +71,9 @@ void print_trash_entries(Console& console, const boost::json::array& entries, st
                {trash_entry_name(entry)}});
   }
   table.print(console, 0);
+  const auto files = trash_files_of(entries);
+  std::uint64_t bytes = 0;
+  for (const auto& [hash, entry] : files) bytes += core::json_number(*entry, "size");
   console.out << trf("Total: {}.", files_and_size(files.size(), bytes)) << '\n';
 }
 

@@ -10,6 +10,7 @@
 
 #include "core/features.hpp"
 #include "core/message_ids.hpp"
+#include "core/trash_reasons.hpp"
 #include "services/library/holds/alternates.hpp"
 #include "services/library/holds/expiry.hpp"
 #include "services/library/holds/ownership.hpp"
@@ -164,19 +165,9 @@ Task<Result<bool>> confirm_held_file(const Editing& editing, Song hold, core::De
 
 /// Only a folder's own node may shorten the time that its files have in the trash.
 Result<void> check_may_empty(const core::TrashEntry& entry, bool force) {
-  if (entry.foreign) {
-    return core::fail(
-        Errc::kForbidden,
-        core::message("trash_entry_foreign",
-                      "Only the node that has this file's library folder can empty it. If you removed the "
-                      "folder and another member has forgotten it, wait until the file expires."));
-  }
+  if (entry.foreign) return core::fail(Errc::kForbidden, core::trash_entry_is_foreign());
   if (force || !entry.forgotten_by_other) return {};
-  return core::fail(Errc::kConflict,
-                    core::message("trash_kept_forgotten",
-                                  "The node {} has forgotten a folder of this node, and this may be the "
-                                  "file's only copy. To delete it anyway, run: kadenza trash empty {}",
-                                  entry.release.host, entry.id.text()));
+  return core::fail(Errc::kConflict, core::trash_entry_is_forgotten(entry.release.host, entry.id.text()));
 }
 
 using FilesByFolder = std::map<std::string, std::vector<core::Digest>>;
