@@ -168,6 +168,18 @@ core::Result<BlobInfo> BlobStore::put(std::span<const std::uint8_t> bytes) {
   return staging.commit();
 }
 
+core::Result<void> BlobStore::put_unless_stored(const core::Digest& digest,
+                                                std::span<const std::uint8_t> bytes) {
+  if (const auto file = open_blob(digest)) {
+    std::vector<std::uint8_t> stored(bytes.size() + 1);
+    stored.resize(read_at(*file, 0, stored).value_or(stored.size()));
+    if (std::ranges::equal(stored, bytes))
+      return on_disk(Access::kWrite, [digest](const auto& state) { return state->sync_folder_of(digest); });
+  }
+  KADENZA_TRY_VOID(put(bytes));
+  return {};
+}
+
 core::Result<bool> BlobStore::has(const core::Digest& digest) const {
   return on_disk(Access::kRead, [digest](const auto& state) { return state->contains(digest); });
 }

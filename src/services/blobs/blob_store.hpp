@@ -119,6 +119,9 @@ class BlobStore {
 
   /// Stores a small blob, such as a cover, in one call.
   core::Result<BlobInfo> put(std::span<const std::uint8_t> bytes);
+  /// The same, but an intact blob is only read: an album's songs all bring its cover. `digest` is that of
+  /// `bytes`.
+  core::Result<void> put_unless_stored(const core::Digest& digest, std::span<const std::uint8_t> bytes);
 
   core::Result<bool> has(const core::Digest& digest) const;
   /// Also false if the disk cannot tell, so never a reason to delete.

@@ -229,6 +229,12 @@ core::Result<void> StoreState::publish(const std::string& staging_name, const co
   return {};
 }
 
+core::Result<void> StoreState::sync_folder_of(const core::Digest& digest) const {
+  KADENZA_TRY(const auto folder, open_subfolder(objects_.get(), folder_name(folder_of(digest))));
+  if (::fsync(folder.get()) != 0) return posix_failure(errno, "sync the folder of a received file");
+  return {};
+}
+
 core::Result<bool> StoreState::contains(const core::Digest& digest) const {
   if (::faccessat(objects_.get(), blob_path(digest).c_str(), F_OK, 0) == 0) return true;
   if (errno == ENOENT || errno == ENOTDIR) return false;

@@ -53,6 +53,8 @@ class StoreState {
   /// Gives a finished, synced staging file its place and syncs the folder. Takes the staging file away when
   /// a whole blob is there already.
   core::Result<void> publish(const std::string& staging_name, const core::Digest& digest, std::uint64_t size);
+  /// Makes the blob's name durable, which whoever put it there may not have done yet.
+  core::Result<void> sync_folder_of(const core::Digest& digest) const;
 
   core::Result<bool> contains(const core::Digest& digest) const;
   core::Result<core::UniqueFd> open_blob(const core::Digest& digest) const;

@@ -211,7 +211,7 @@ Result<HeldSong> LocalUpload::store_blobs_and_record(const core::SongRecord& rec
   std::optional<BlobReferences::Pin> cover_pin;
   if (record.song.cover) {
     cover_pin.emplace(library_.references, *record.song.cover);
-    if (auto stored = library_.blobs.put(cover->bytes); !stored) return std::unexpected(stored.error());
+    KADENZA_TRY_VOID(library_.blobs.put_unless_stored(*record.song.cover, cover->bytes));
   }
   KADENZA_TRY_VOID(make_durable());
   return library_.writer.store(record, on_conflict);
@@ -224,7 +224,7 @@ Result<HeldSong> LocalUpload::already_there(core::Song stored, const std::option
     KADENZA_TRY_VOID(make_durable());
     durable_.reset();
     if (stored.cover && cover && core::sha256(cover->bytes) == *stored.cover) {
-      if (auto healed = library_.blobs.put(cover->bytes); !healed) return std::unexpected(healed.error());
+      KADENZA_TRY_VOID(library_.blobs.put_unless_stored(*stored.cover, cover->bytes));
     }
     library_.song_store.note_healed(stored.id);
     if (library_.reference_store->contains(info.digest)) library_.folder_files.announce(info.digest);

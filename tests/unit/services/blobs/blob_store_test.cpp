@@ -153,6 +153,26 @@ TEST_F(BlobStoreTest, ARottenBlobIsReplacedByAWholeOne) {
   EXPECT_EQ(*blobs.read_all(digest, bytes.size()), bytes);
 }
 
+TEST_F(BlobStoreTest, ABlobThatComesAgainIsWrittenOnlyIfTheStoredOneDiffers) {
+  const auto bytes = random_bytes(200'000);
+  const auto digest = core::sha256(bytes);
+  auto blobs = open_store();
+  ASSERT_TRUE(blobs.put_unless_stored(digest, bytes));
+  for (const std::size_t damaged_size : {std::size_t{100}, bytes.size() + 1}) {
+    std::filesystem::resize_file(only_object(root_), damaged_size);
+    ASSERT_TRUE(blobs.put_unless_stored(digest, bytes));
+    EXPECT_EQ(*blobs.read_all(digest, bytes.size()), bytes);
+  }
+  std::fstream(only_object(root_), std::ios::in | std::ios::out).put(static_cast<char>(bytes[0] ^ 1));
+  ASSERT_TRUE(blobs.put_unless_stored(digest, bytes));
+  EXPECT_EQ(*blobs.read_all(digest, bytes.size()), bytes);
+
+  const auto staged = std::filesystem::last_write_time(root_ / "staging") - std::chrono::hours(1);
+  std::filesystem::last_write_time(root_ / "staging", staged);
+  ASSERT_TRUE(blobs.put_unless_stored(digest, bytes));
+  EXPECT_EQ(std::filesystem::last_write_time(root_ / "staging"), staged);
+}
+
 TEST_F(BlobStoreTest, ARottenChunkIsNotServed) {
   auto blobs = open_store();
   const auto bytes = random_bytes(3 * core::kChunkBytes + 77);
