@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Albums with any tags: grouping shows each song exactly once. A line is a song: one byte each for its album,
-// disc, track, length and year, and then its title.
+// Albums with any tags: grouping shows each song exactly once, and leaves a plain album as it is. A line is a
+// song: one byte each for its album, disc, track, length and year, and then its title.
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -38,5 +38,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
   }
   KADENZA_CHECK(shown.size() == songs);
+
+  for (const auto& album : albums) {
+    if (!is_plain_album(album)) continue;
+    const auto alone = group_albums({&album, 1});
+    for (const auto& track : alone.at(0).tracks) {
+      const auto& tags = track.copies.front()->tags;
+      KADENZA_CHECK(track.copies.size() == 1 && track.disc == tags.disc && track.number == tags.track);
+    }
+  }
   return 0;
 }

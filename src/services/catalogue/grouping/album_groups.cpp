@@ -321,4 +321,18 @@ std::vector<AlbumGroup> group_albums(std::span<const AlbumSongs> albums) {
   return groups;
 }
 
+bool is_plain_album(const AlbumSongs& album) {
+  const core::Song& first = album.songs.front();
+  std::vector<std::pair<std::uint16_t, std::uint16_t>> places;
+  places.reserve(album.songs.size());
+  for (const core::Song& song : album.songs) {
+    if (song.tags.track == 0 || (song.tags.disc == 0) != (first.tags.disc == 0) ||
+        song.owner != first.owner || core::as_stored(song).source != core::as_stored(first).source)
+      return false;
+    places.emplace_back(song.tags.disc, song.tags.track);
+  }
+  std::ranges::sort(places);
+  return std::ranges::adjacent_find(places) == places.end();
+}
+
 }  // namespace kadenza::services::catalogue

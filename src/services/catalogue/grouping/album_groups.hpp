@@ -35,4 +35,8 @@ struct AlbumGroup {
 /// group that has most of its tracks. Neither their order nor that of their songs matters.
 std::vector<AlbumGroup> group_albums(std::span<const AlbumSongs> albums);
 
+/// Whether this is one person's copy with a number of its own for each song. Alone, group_albums() leaves
+/// such an album as it is, and this tells so without comparing each pair of songs.
+bool is_plain_album(const AlbumSongs& album);
+
 }  // namespace kadenza::services::catalogue

@@ -126,10 +126,12 @@ core::ItemKind item_kind(std::int64_t row_kind) {
 std::vector<core::Song> songs_to_group(Connection& connection, std::int64_t album) {
   std::vector<core::Song> songs;
   for (Query rows(connection,
-                  "SELECT song FROM albums CROSS JOIN songs ON album = ?1 WHERE albums.position = ?1 AND "
+                  "SELECT song, song_count FROM albums CROSS JOIN songs ON album = ?1 WHERE albums.position "
+                  "= ?1 AND "
                   "song_count <= ?2",
                   album, std::uint64_t{kGroupedSongsMax});
        rows.step();) {
+    songs.reserve(static_cast<std::size_t>(std::max<std::int64_t>(rows.integer(1), 0)));
     if (auto song = decode_song(rows.blob(0))) songs.push_back(std::move(*song));
   }
   return songs;
@@ -192,6 +194,7 @@ void GroupRows::group_title(std::int64_t title, std::set<std::int64_t> artists) 
 
 std::set<GroupRows::Member> GroupRows::members_of(std::span<const AlbumSongs> albums) {
   std::set<Member> members;
+  if (albums.size() == 1 && is_plain_album(albums.front())) return members;
   for (const AlbumGroup& group : group_albums(albums)) {
     std::int64_t duration_ms = 0;
     const auto before = members.size();
