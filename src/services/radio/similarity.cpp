@@ -83,6 +83,20 @@ bool has_numbered(std::string_view title, std::string_view word) {
   return at != std::string_view::npos && title.find_first_of("0123456789", at) == at + word.size();
 }
 
+/// All three are normalised.
+bool names_spoken_word(const std::set<std::string>& genres, const std::string& album,
+                       const std::string& title) {
+  for (const auto& genre : genres) {
+    if (std::ranges::any_of(kSpokenGenreParts, [&](auto part) { return genre.contains(part); })) return true;
+    if (std::ranges::find(kSpokenGenres, genre) != kSpokenGenres.end()) return true;
+  }
+  if (album.contains("abridged)") || album.contains("audiobook")) return true;
+  return std::ranges::any_of(kChapterWords, [&](auto word) {
+    return has_numbered(title, word) ||
+           (genres.empty() && title.contains(word) && !title.contains(std::string(word) + '('));
+  });
+}
+
 std::string genre_words(std::string_view genre) {
   std::string words = " ";
   for (const auto& word : core::folded_words(genre)) words += word + ' ';
@@ -127,18 +141,8 @@ std::vector<std::string> main_names(const NameShares& shares, std::size_t count)
 }
 
 bool is_spoken_word(const core::Tags& tags) {
-  const auto genres = telling_names(tags.genres);
-  for (const auto& genre : genres) {
-    if (std::ranges::any_of(kSpokenGenreParts, [&](auto part) { return genre.contains(part); })) return true;
-    if (std::ranges::find(kSpokenGenres, genre) != kSpokenGenres.end()) return true;
-  }
-  const auto album = core::normalise(tags.album);
-  if (album.contains("abridged)") || album.contains("audiobook")) return true;
-  const auto title = core::normalise(tags.title);
-  return std::ranges::any_of(kChapterWords, [&](auto word) {
-    return has_numbered(title, word) ||
-           (genres.empty() && title.contains(word) && !title.contains(std::string(word) + '('));
-  });
+  return names_spoken_word(telling_names(tags.genres), core::normalise(tags.album),
+                           core::normalise(tags.title));
 }
 
 std::map<core::SongId, double> song_ties(const SeedProfile& profile, const std::vector<core::Play>& history,
@@ -177,10 +181,11 @@ double era_match(const core::Song& song, const SeedProfile& profile) {
 }
 
 Style style_of(const core::Tags& tags) {
-  Style style{.spoken = is_spoken_word(tags)};
+  const auto album = core::normalise(tags.album), title = core::normalise(tags.title);
+  Style style{.spoken = names_spoken_word(telling_names(tags.genres), album, title)};
   for (const auto& genre : tags.genres)
     style.genres += fmt::format("{}|{}|", genre_words(genre), core::fold_name(genre));
-  const auto text = style.genres + ' ' + core::normalise(tags.album + ' ' + tags.title);
+  const auto text = style.genres + ' ' + album + ' ' + title;
   if (std::ranges::any_of(kChristmasWords, [&](auto word) { return text.contains(word); }))
     style.genres += " christmas |christmas|";
   return style;

@@ -140,48 +140,64 @@ void SongIndex::read_log(library::SoundStore& store) {
   changed_ = true;
 }
 
-std::optional<core::SoundVector> SongIndex::vector_of(const Entry& entry, library::SoundStore& store) {
-  auto vector = store.find(entry.key);
-  return vector ? vector : store.find(entry.file_key);
-}
-
-void SongIndex::place(Entry& entry, library::SoundStore& store) {
-  const auto vector = vector_of(entry, store);
-  entry.state = !vector ? State::kUnanalysed : vector->empty() ? State::kSilent : State::kPlaced;
-  entry.radius = 0;
-  if (!vector || vector->empty()) return;
-  entry.point = space_.place(*vector);
-  ++changes_since_fit_;
+void SongIndex::read_vectors(State state, library::SoundStore& store) {
+  for (auto next = entries_.begin(); next != entries_.end();) {
+    std::vector<Entry*> batch;
+    std::vector<core::SoundKey> keys;
+    for (; next != entries_.end() && batch.size() < library::SoundStore::kPageRows; ++next) {
+      if (next->state != state) continue;
+      batch.push_back(&*next);
+      keys.push_back(next->key);
+    }
+    if (batch.empty()) break;
+    auto vectors = store.find_all(keys);
+    std::vector<std::size_t> missed;
+    keys.clear();
+    for (std::size_t i = 0; i < batch.size(); ++i) {
+      if (vectors[i] || batch[i]->file_key == batch[i]->key) continue;
+      missed.push_back(i);
+      keys.push_back(batch[i]->file_key);
+    }
+    auto by_file = store.find_all(keys);
+    for (std::size_t i = 0; i < missed.size(); ++i) vectors[missed[i]] = std::move(by_file[i]);
+    for (std::size_t i = 0; i < batch.size(); ++i) {
+      const auto& vector = vectors[i];
+      batch[i]->state = !vector ? State::kUnanalysed : vector->empty() ? State::kSilent : State::kRaw;
+      batch[i]->radius = 0;
+      if (!vector || vector->empty()) continue;
+      std::ranges::copy(*vector, batch[i]->point.begin());
+      ++changes_since_fit_;
+    }
+  }
 }
 
 void SongIndex::fit(library::SoundStore& store) {
+  read_vectors(State::kPlaced, store);
   Best sample(kFitSample, nullptr);
   for (auto& entry : entries_) {
-    if (entry.state == State::kPlaced) sample.offer(entry.key, entry);
+    if (entry.state == State::kRaw) sample.offer(entry.key, entry);
   }
   std::vector<core::SoundVector> vectors;
-  for (const auto* entry : sample.take()) {
-    if (auto vector = vector_of(*entry, store); vector && !vector->empty())
-      vectors.push_back(std::move(*vector));
-  }
+  for (const auto* entry : sample.take()) vectors.push_back(raw_vector(*entry));
   space_ = SoundSpace(vectors);
-  for (auto& entry : entries_) {
-    if (entry.state == State::kPlaced) place(entry, store);
-  }
   changes_since_fit_ = 0;
 }
 
 bool SongIndex::update_sounds(library::SoundStore& store) {
   read_log(store);
   if (!std::exchange(changed_, false)) return complete_;
-  std::size_t placed = 0;
+  read_vectors(State::kUnread, store);
+  const auto known = static_cast<std::size_t>(std::ranges::count_if(entries_, [](const Entry& entry) {
+    return entry.state == State::kRaw || entry.state == State::kPlaced;
+  }));
+  if (changes_since_fit_ > (known <= kAlwaysFitted ? 0 : known / 10)) fit(store);
   complete_ = true;
   for (auto& entry : entries_) {
-    if (entry.state == State::kUnread) place(entry, store);
-    if (entry.state == State::kPlaced) ++placed;
     if (entry.state == State::kUnanalysed) complete_ = false;
+    if (entry.state != State::kRaw) continue;
+    entry.point = space_.place(raw_vector(entry));
+    entry.state = State::kPlaced;
   }
-  if (changes_since_fit_ > (placed <= kAlwaysFitted ? 0 : placed / 10)) fit(store);
   return complete_;
 }
 

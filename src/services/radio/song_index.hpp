@@ -74,7 +74,8 @@ class SongIndex {
                         const std::function<bool(const core::SongId&)>& allows);
 
  private:
-  enum class State : std::uint8_t { kEmpty, kUnread, kUnanalysed, kSilent, kPlaced };
+  /// kRaw lasts only during update_sounds(): `point` then holds the vector as it is stored.
+  enum class State : std::uint8_t { kEmpty, kUnread, kUnanalysed, kSilent, kRaw, kPlaced };
   struct Entry {
     core::SongId id;
     core::SoundKey key = 0;
@@ -92,8 +93,9 @@ class SongIndex {
 
   void empty_slot(std::uint32_t slot);
   void read_log(library::SoundStore& store);
-  static std::optional<core::SoundVector> vector_of(const Entry& entry, library::SoundStore& store);
-  void place(Entry& entry, library::SoundStore& store);
+  static core::SoundVector raw_vector(const Entry& entry) { return {entry.point.begin(), entry.point.end()}; }
+  /// For the entries in this state.
+  void read_vectors(State state, library::SoundStore& store);
   void fit(library::SoundStore& store);
   std::vector<Entry*> entries_of(const std::vector<core::SongId>& ids);
   static Entry* anchor_of(std::vector<Entry*> seeds);

@@ -37,12 +37,20 @@ SoundStore::SoundStore(const std::filesystem::path& directory)
     : database_(directory / fmt::format("sound-{}.db", core::kSoundVersion), kSoundSchema) {}
 
 std::optional<core::SoundVector> SoundStore::find(core::SoundKey key) {
-  std::optional<core::SoundVector> vector;
+  return std::move(find_all({key}).front());
+}
+
+std::vector<std::optional<core::SoundVector>> SoundStore::find_all(const std::vector<core::SoundKey>& keys) {
+  std::vector<std::optional<core::SoundVector>> vectors(keys.size());
   database_.with_connection([&](catalogue::Connection& connection) {
-    catalogue::Query query(connection, "SELECT vector FROM vectors WHERE key = ?1", key);
-    if (query.step()) vector = sound_column(query, 0);
+    connection.raw().exec("BEGIN");
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      catalogue::Query query(connection, "SELECT vector FROM vectors WHERE key = ?1", keys[i]);
+      if (query.step()) vectors[i] = sound_column(query, 0);
+    }
+    connection.raw().exec("COMMIT");
   });
-  return vector;
+  return vectors;
 }
 
 void SoundStore::insert(catalogue::Connection& connection, const Row& row) {

@@ -37,6 +37,8 @@ class SoundStore {
 
   /// None if the recording has not been analysed.
   std::optional<core::SoundVector> find(core::SoundKey key);
+  /// The same for each key, in one transaction.
+  std::vector<std::optional<core::SoundVector>> find_all(const std::vector<core::SoundKey>& keys);
   bool put(const Row& row);
   /// Fewer than kPageRows: the end.
   Page read(Cursor after);
