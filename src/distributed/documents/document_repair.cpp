@@ -131,7 +131,7 @@ core::Task<Result<v1::CompareDocumentsReply>> DocumentRepair::serve_compare(
   // With fewer than R members known, the caller is a replica of everything. Until a round has assigned it
   // that, it would be shown no documents and believe that it has caught up.
   if (const auto duties = duties_.current(); !duties->empty()) {
-    const auto& duty = duties->begin()->second;
+    const auto& duty = *duties->begin()->second;
     if (duty.keepers.size() < parts_.settings.replicas() && !duty.keeps(caller.id))
       co_return core::fail(Errc::kUnavailable, "this node does not count the caller as a replica yet");
   }
@@ -296,7 +296,7 @@ core::Task<bool> DocumentRepair::hand_over() {
   std::vector<repair::Offer> offers;
   const auto duties = duties_.current();
   for (const auto& [key, duty] : *duties) {
-    if (duty.keeps(parts_.directory.self().id)) continue;
+    if (duty->keeps(parts_.directory.self().id)) continue;
     for (const auto& held : parts_.copies.held().songs(placement::Partition{key}))
       offers.push_back({held, {}, false});
   }

@@ -80,7 +80,7 @@ void Duties::add(View& view, const placement::Partition& partition, Duty duty) c
   for (const auto& keeper : duty.keepers) {
     if (keeper != self && duty.pairs(self, keeper)) view.shared[keeper].push_back(partition);
   }
-  view.duties.emplace(partition.key, std::move(duty));
+  view.duties.emplace(partition.key, &*view.distinct.insert(std::move(duty)).first);
 }
 
 std::shared_ptr<const Duties::View> Duties::view() const {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -37,6 +39,8 @@ struct Duty {
   std::size_t replicas() const { return keepers.size() - extras.size(); }
   /// Whether these two compare the partition with each other.
   bool pairs(const core::NodeId& a, const core::NodeId& b) const;
+
+  friend auto operator<=>(const Duty&, const Duty&) = default;
 };
 
 /// Pure. Whoever leaves is passed over, and so are those in `without`: they have no room.
@@ -47,7 +51,7 @@ Duty duty_of(const placement::Order& order, const cluster::LiveSettings& setting
 /// Thread-safe.
 class Duties {
  public:
-  using Map = std::unordered_map<core::NodeId, Duty>;  ///< by the key of the partition
+  using Map = std::unordered_map<core::NodeId, const Duty*>;  ///< by the key of the partition
   using Partitions = std::vector<placement::Partition>;
 
   /// Documents do not count towards a node's capacity, so a full node takes them.
@@ -69,6 +73,8 @@ class Duties {
 
  private:
   struct View {
+    std::set<Duty>
+        distinct;  ///< which `duties` points to: a few nodes have few, for any number of partitions
     Map duties;
     std::unordered_map<core::NodeId, Partitions> shared;  ///< with each of the others
   };

@@ -459,7 +459,7 @@ core::Task<Duty> SongRepair::backup_duty(const Offer& offer) {
   const auto partition = placement::partition_of(offer.song.version.id, parts_.settings.partition_bits);
   const auto duties = duties_.current();
   if (const auto known = duties->find(partition.key); known != duties->end() && !offer.no_room_here)
-    co_return known->second;
+    co_return *known->second;
   const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kOrderTime);
   std::vector<core::NodeId> without;
   if (offer.no_room_here) without.push_back(parts_.directory.self().id);
@@ -509,7 +509,7 @@ core::Task<bool> SongRepair::confirm_backups(const std::vector<Offer>& offers) {
 }
 
 const Duty& SongRepair::duty_in(const Duties::Map& duties, const core::SongId& id) const {
-  return duties.at(placement::partition_of(id, parts_.settings.partition_bits).key);
+  return *duties.at(placement::partition_of(id, parts_.settings.partition_bits).key);
 }
 
 core::Task<std::vector<Offer>> SongRepair::take_retained(std::vector<Offer>& surplus) {
@@ -543,7 +543,7 @@ std::vector<Offer> SongRepair::surplus() const {
   const auto duties = duties_.current();
   std::vector<Offer> found;
   for (const auto& [key, duty] : *duties) {
-    const bool holder = duty.keeps(parts_.directory.self().id);
+    const bool holder = duty->keeps(parts_.directory.self().id);
     if (holder && too_many == 0 && !single) continue;
     std::set<std::uint64_t> files;  // one is freed only with its song and all of its holds
     for (const auto& song : held_.songs(placement::Partition{key})) {
@@ -567,8 +567,8 @@ std::vector<Offer> SongRepair::lacking(const Round& round) const {
   for (const auto& [id, nodes] : round.lacking) {
     const auto duty = duties->find(placement::partition_of(id, parts_.settings.partition_bits).key);
     const auto song = held_.find(id);
-    if (!song || duty == duties->end() || !duty->second.keeps(parts_.directory.self().id)) continue;
-    Offer offer{*song, duty->second.keepers, false};
+    if (!song || duty == duties->end() || !duty->second->keeps(parts_.directory.self().id)) continue;
+    Offer offer{*song, duty->second->keepers, false};
     std::erase_if(offer.have, [&nodes](const auto& node) { return nodes.contains(node); });
     found.push_back(std::move(offer));
   }
@@ -615,9 +615,9 @@ void SongRepair::note(Round round) {
   const auto& self = parts_.directory.self().id;
   std::uint64_t under_replicated = 0;
   for (const auto& [key, duty] : *duties) {
-    if (duty.driver != self) continue;
-    const bool all = duty.replicas() - duty.silent < parts_.settings.replicas();
-    const auto is_extra = std::bind_front(&Duty::is_extra, &duty);
+    if (duty->driver != self) continue;
+    const bool all = duty->replicas() - duty->silent < parts_.settings.replicas();
+    const auto is_extra = std::bind_front(&Duty::is_extra, duty);
     for (const auto& song : held_.songs(placement::Partition{key})) {
       const auto nodes = round.lacking.find(song.version.id);
       const bool lacking = nodes != round.lacking.end() && !std::ranges::all_of(nodes->second, is_extra) &&

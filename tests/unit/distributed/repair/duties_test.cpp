@@ -129,7 +129,7 @@ TEST(Duties, TwoNodesSeeTheSamePartitionsAsTheirs) {
     for (std::size_t b = 0; b < kNodes; ++b) {
       Duties::Partitions expected;
       for (const auto& partition : partitions) {
-        const bool compared = duties[0].current()->at(partition.key).pairs(contacts[a].id, contacts[b].id);
+        const bool compared = duties[0].current()->at(partition.key)->pairs(contacts[a].id, contacts[b].id);
         if (a != b && compared) expected.push_back(partition);
       }
       EXPECT_EQ(*duties[a].shared_with(contacts[b].id), expected) << a << " with " << b;
