@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "app/serve.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
@@ -24,7 +26,9 @@
 #include "app/logging.hpp"
 #include "app/node.hpp"
 #include "app/systemd.hpp"
+#include "core/clock.hpp"
 #include "core/log.hpp"
+#include "core/resident_bytes.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/stopped_node.hpp"
@@ -124,6 +128,19 @@ void trim_heap_when_idle(boost::asio::steady_timer& timer) {
   });
 }
 
+/// A large library's scans, repair rounds and listings each free tens of megabytes, and its backup keeps a
+/// node busy for days. Trimming takes at most a hundredth of the time.
+void trim_large_heap(boost::asio::steady_timer& timer, core::Duration last_took = {}) {
+  timer.expires_after(std::max<core::Duration>(std::chrono::seconds(1), 100 * last_took));
+  timer.async_wait([&timer](const boost::system::error_code& error) {
+    if (error) return;
+    constexpr std::uint64_t kLargeBytes = 128U << 20U;
+    const auto began = std::chrono::steady_clock::now();
+    if (core::resident_bytes() > kLargeBytes) ::malloc_trim(0);
+    trim_large_heap(timer, std::chrono::steady_clock::now() - began);
+  });
+}
+
 /// Waits for the end: SIGTERM or SIGINT stops the node in order, a second one at once; SIGHUP reads the
 /// certificate again. No signal is missed from the call of `when_watching` on.
 void wait_for_signals(Node& node, const std::function<void()>& when_watching) {
@@ -142,8 +159,9 @@ void wait_for_signals(Node& node, const std::function<void()>& when_watching) {
     });
   };
   next();
-  boost::asio::steady_timer idle(loop);
+  boost::asio::steady_timer idle(loop), large(loop);
   trim_heap_when_idle(idle);
+  trim_large_heap(large);
   when_watching();
   loop.run();
 }

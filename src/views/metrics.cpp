@@ -2,11 +2,11 @@
 #include "views/metrics.hpp"
 
 #include <filesystem>
-#include <fstream>
 
 #include <prometheus/text_serializer.h>
 #include <sys/resource.h>
-#include <unistd.h>
+
+#include "core/resident_bytes.hpp"
 
 namespace kadenza::views {
 
@@ -21,13 +21,6 @@ prometheus::Counter& counter(prometheus::Registry& registry, const char* name, c
 
 prometheus::Gauge& gauge(prometheus::Registry& registry, const char* name, const char* help) {
   return prometheus::BuildGauge().Name(name).Help(help).Register(registry).Add({});
-}
-
-double resident_bytes() {
-  std::ifstream statm("/proc/self/statm");
-  double total = 0, resident = 0;
-  statm >> total >> resident;
-  return resident * static_cast<double>(sysconf(_SC_PAGESIZE));
 }
 
 double open_descriptors() {
@@ -134,7 +127,7 @@ void Metrics::set_totals(const core::LibraryTotals& totals) {
 
 void Metrics::measure_process() {
   cpu_seconds_.Increment(cpu_seconds() - cpu_seconds_.Value());  // ignored if negative
-  resident_bytes_.Set(resident_bytes());
+  resident_bytes_.Set(static_cast<double>(core::resident_bytes()));
   open_descriptors_.Set(open_descriptors());
 }
 

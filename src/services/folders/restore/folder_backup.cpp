@@ -265,8 +265,9 @@ Task<Result<void>> locate_files(const Context& context, std::string folder, Back
   std::vector<library::FileSong> files;
   files.reserve(wanted.size());
   for (const WantedFile& file : wanted) files.push_back(listing.files[file.index].stored);
-  KADENZA_CO_TRY(const auto backup,
-                 co_await context.referenced_songs.backup(files, std::move(folder), files));
+  auto songs = files;
+  KADENZA_CO_TRY(const auto backup, co_await context.referenced_songs.backup(
+                                        std::move(songs), std::move(folder), std::move(files)));
   listing.all_online = backup.complete;
   std::vector<std::size_t> of_songs;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
