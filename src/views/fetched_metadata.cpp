@@ -5,12 +5,10 @@
 #include <array>
 #include <cstddef>
 #include <optional>
-#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "core/text.hpp"
 #include "views/corrections.hpp"
 #include "views/handlers.hpp"
 #include "views/listening/handler.hpp"
@@ -21,12 +19,7 @@ namespace {
 std::string metadata_language(const Request& request) {
   const auto given =
       request.parameter("lang").value_or(request.field(http::field::accept_language).value_or(""));
-  for (const auto item : std::views::split(given, ',')) {
-    const auto tag = core::trimmed(std::string_view(item.begin(), item.end()));
-    std::string language = core::lower_ascii(tag.substr(0, tag.find_first_of("-_;")));
-    if (std::ranges::count(core::kMetadataLanguages, language) > 0) return language;
-  }
-  return {};
+  return first_language(given, core::kMetadataLanguages);
 }
 
 core::MetadataRequest metadata_request(const Request& request, bool wait) {

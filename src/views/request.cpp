@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cmath>
+#include <ranges>
 
 #include <boost/json/parse.hpp>
 #include <fmt/format.h>
@@ -107,6 +108,15 @@ core::Result<std::uint64_t> parse_number(std::string_view name, std::string_view
     return fail(Errc::kInvalidArgument,
                 fmt::format("{} must be a number from {} to {}.", name, smallest, largest));
   return *value;
+}
+
+std::string first_language(std::string_view header, std::span<const std::string_view> offered) {
+  for (const auto item : std::views::split(header, ',')) {
+    const auto tag = core::trimmed(std::string_view(item.begin(), item.end()));
+    std::string language = core::lower_ascii(tag.substr(0, tag.find_first_of("-_;")));
+    if (std::ranges::count(offered, language) > 0) return language;
+  }
+  return {};
 }
 
 core::Result<boost::json::object> parse_json_object(std::string_view text) {

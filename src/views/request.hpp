@@ -86,6 +86,10 @@ void join_list_fields(http::fields& fields);
 
 inline constexpr std::size_t kJsonDepthMax = 16;
 
+/// The first language of an Accept-Language header that is `offered`, in lower case and without its region.
+/// Empty if there is none. Pure.
+std::string first_language(std::string_view header, std::span<const std::string_view> offered);
+
 /// A JSON object and nothing else. kInvalidArgument says what is wrong. Pure.
 core::Result<boost::json::object> parse_json_object(std::string_view text);
 

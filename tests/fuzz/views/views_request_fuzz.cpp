@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Addresses and JSON bodies of requests, and the profile field that says whose music a listener hides.
+// Addresses, languages and JSON bodies of requests, and the profile field that says whose music a listener
+// hides.
+#include <array>
+
 #include <boost/json/serialize.hpp>
 
 #include "core/check.hpp"
@@ -38,6 +41,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     find_route(kRoutes, http::verb::get, target->segments);
   }
   check_hidden(std::string(text));
+  constexpr std::array<std::string_view, 1> kOffered{"es"};
+  const auto language = first_language(text, kOffered);
+  KADENZA_CHECK(language.empty() || language == "es");
   redacted(text);
   code_points(text, size / 2);
   if (const auto object = parse_json_object(text)) {
