@@ -54,13 +54,15 @@ core::Result<json::value> drain(const CommandLine& line, Console& console) {
 
 void print_outcome(Console& console, const json::value& answer) {
   const auto songs = core::json_number(answer, "songs");
-  console.out << fmt::format(fmt::runtime(trn("{} file is stored on other nodes now. The node is stopping; "
-                                              "its data folder is no longer needed.",
-                                              "{} files are stored on other nodes now. The node is stopping; "
-                                              "its data folder is no longer needed.",
-                                              songs)),
-                             songs)
-              << '\n'
+  const std::string text = core::json_flag(answer, "leaves_one_zone")
+                               ? trn("{} file is stored on other nodes now. The node is stopping.",
+                                     "{} files are stored on other nodes now. The node is stopping.", songs)
+                               : trn("{} file is stored on other nodes now. The node is stopping; "
+                                     "its data folder is no longer needed.",
+                                     "{} files are stored on other nodes now. The node is stopping; "
+                                     "its data folder is no longer needed.",
+                                     songs);
+  console.out << fmt::format(fmt::runtime(text), songs) << '\n'
               << tr("To finish, run kadenza cluster remove with this node's name on another node.") << '\n';
 }
 

@@ -179,6 +179,7 @@ def test_the_last_node_elsewhere_is_missed_asleep_and_its_drain_waits(cluster, n
     assert waiting.returncode == 1 and "only copies outside one place (files: 3)" in waiting.stderr, waiting
     drained = at_node(friend, "node", "drain", "--allow-one-zone")
     assert drained.returncode == 0 and "are in one place, so a fire" in drained.stdout, drained
+    assert "no longer needed" not in drained.stdout
 
 
 def test_a_drain_waits_until_the_next_node_elsewhere_has_room(cluster, next_tune, tmp_path):
@@ -228,6 +229,26 @@ def test_booklets_for_which_other_places_lack_room_are_reported(cluster, tmp_pat
     friend.start()
     wait_until(lambda: status(house[0])["verdict"]["state"] == "safe", "the music is safe", 90)
     wait_until(lambda: len(friend.blobs()) == 5, "the friend has the booklets")
+
+
+def test_a_full_node_elsewhere_gets_its_own_music_to_the_house(cluster, next_tune, tmp_path):
+    """It is an extra replica of everything, and nobody compares songs with it."""
+    tunes = [next_tune() for _ in range(4)]
+    friend = cluster.add("--zone", "friend", "--capacity", sum(map(len, tunes)) * 11 // 10)
+    songs = [(friend.stored(tune), tune) for tune in tunes]
+    wait_until(lambda: has_full_member(friend), "the node is full", 90)
+    assert at_node(friend, "uplink", "pause").returncode == 0
+    house = [cluster.add("--zone", "home", "--capacity", "1TB") for _ in range(3)]
+    cluster.wait_complete()
+    wait_until(lambda: all((node.data / "cluster-document").read_bytes().count(b"name home\n") >= 3
+                           for node in cluster.nodes), "every node knows the zones", 90)
+    friend.stop()  # ends the offers that it made before
+    friend.start()
+    assert at_node(friend, "uplink", "resume").returncode == 0
+    write_album(tmp_path / "music", "Tides", 900)
+    add(friend, tmp_path / "music")
+    wait_until(lambda: not only_outside(house, songs), "the house has the uploads", 90)
+    wait_backed_up(friend)
 
 
 def test_naming_one_node_of_a_house_names_its_neighbours(internet, next_tune):

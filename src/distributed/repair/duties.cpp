@@ -26,9 +26,12 @@ bool Duty::is_extra(const core::NodeId& node) const {
   return std::ranges::count(extras, node) > 0;
 }
 
+bool Duty::is_compared(const core::NodeId& node) const {
+  return keeps(node) && std::ranges::count(full_extras, node) == 0;
+}
+
 bool Duty::pairs(const core::NodeId& a, const core::NodeId& b) const {
-  if (std::ranges::count(full_extras, a) + std::ranges::count(full_extras, b) > 0) return false;
-  return (driver == a || driver == b) && keeps(a) && keeps(b);
+  return (driver == a || driver == b) && is_compared(a) && is_compared(b);
 }
 
 Duty duty_of(const placement::Order& order, const cluster::LiveSettings& settings,

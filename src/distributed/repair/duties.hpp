@@ -35,6 +35,8 @@ struct Duty {
 
   bool keeps(const core::NodeId& node) const;
   bool is_extra(const core::NodeId& node) const;
+  /// Whether it is a keeper that the others compare with. One that is not has to offer what it holds.
+  bool is_compared(const core::NodeId& node) const;
   /// The number of keepers without the extras.
   std::size_t replicas() const { return keepers.size() - extras.size(); }
   /// Whether these two compare the partition with each other.

@@ -435,7 +435,8 @@ core::Task<bool> SongRepair::hand_over(const Round& round) {
   std::vector<Offer> backups;
   if (!leaving) backups = co_await take_referenced(here_too_many, offers);
   const auto surplus_songs = here_too_many.size();
-  const auto unconfirmed = co_await take_retained(here_too_many);
+  auto unconfirmed = co_await take_retained(here_too_many);
+  std::ranges::move(uncompared(), std::back_inserter(unconfirmed));
   offers.insert(offers.end(), unconfirmed.begin(), unconfirmed.end());
   offers.insert(offers.end(), here_too_many.begin(), here_too_many.end());
   offers.insert(offers.end(), backups.begin(), backups.end());
@@ -501,7 +502,7 @@ core::Task<bool> SongRepair::confirm_backups(const std::vector<Offer>& offers) {
     const auto& id = offer.song.version.id;
     const auto duty = co_await backup_duty(offer);
     const auto wanted = std::min<std::size_t>(duty.replicas(), parts_.settings.replicas());
-    if (duty.keeps(parts_.directory.self().id) || hand_over_.promises_for(id) < wanted) continue;
+    if (duty.is_compared(parts_.directory.self().id) || hand_over_.promises_for(id) < wanted) continue;
     retention_.note_confirmed(offer.song.version, duty);
     any = true;
   }
@@ -544,17 +545,33 @@ std::vector<Offer> SongRepair::surplus() const {
   std::vector<Offer> found;
   for (const auto& [key, duty] : *duties) {
     const bool holder = duty->keeps(parts_.directory.self().id);
-    if (holder && too_many == 0 && !single) continue;
+    const bool compared = duty->is_compared(parts_.directory.self().id);
+    if (compared && too_many == 0 && !single) continue;
     std::set<std::uint64_t> files;  // one is freed only with its song and all of its holds
     for (const auto& song : held_.songs(placement::Partition{key})) {
       // A reference takes no space. With one replica it does not count, and the next node stores the song.
       if (referenced_.is_reference(song.version.id)) {
-        if (!holder || single) found.push_back({song, {}, holder});
+        if (!compared || single) found.push_back({song, {}, compared});
         continue;
       }
       if (holder && too_many == 0 && !files.contains(song.version.version)) continue;
       found.push_back({song, {}, holder});
       if (files.insert(song.version.version).second) too_many -= std::min(too_many, song.bytes);
+    }
+  }
+  return found;
+}
+
+std::vector<Offer> SongRepair::uncompared() const {
+  std::vector<Offer> found;
+  if (parts_.songs.used_bytes() > parts_.songs.capacity_bytes()) return found;  // surplus() comes first
+  const auto& self = parts_.directory.self().id;
+  const auto duties = duties_.current();
+  for (const auto& [key, duty] : *duties) {
+    if (duty->is_compared(self) || !duty->keeps(self)) continue;
+    for (const auto& song : held_.songs(placement::Partition{key})) {
+      if (!referenced_.is_reference(song.version.id) && !retention_.is_confirmed(song.version, *duty))
+        found.push_back({song, {}, false});
     }
   }
   return found;

@@ -121,6 +121,9 @@ class SongRepair {
   core::Task<bool> hand_over(const Round& round);
   core::Task<bool> make_room(const Round& round);
   std::vector<Offer> surplus() const;
+  /// The stored copies that this node keeps as a full extra replica, and that the replicas have yet to
+  /// confirm.
+  std::vector<Offer> uncompared() const;
   /// Takes the files in library folders out of `surplus` and `lacking`; returns those to offer now.
   core::Task<std::vector<Offer>> take_referenced(std::vector<Offer>& surplus, std::vector<Offer>& lacking);
   /// The replicas that back up this file.
