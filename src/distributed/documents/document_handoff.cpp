@@ -2,29 +2,38 @@
 #include "distributed/documents/document_handoff.hpp"
 
 #include <algorithm>
+#include <cstddef>
+#include <functional>
 #include <utility>
 
 #include "core/log.hpp"
 #include "distributed/documents/document.hpp"
 #include "distributed/documents/methods.hpp"
 #include "distributed/messages/song_message.hpp"
+#include "distributed/repair/lanes.hpp"
 
 namespace kadenza::distributed::documents {
 
 core::Task<core::Result<v1::KeepReply>> DocumentHandoff::request_leases(
     kademlia::Contact to, std::vector<repair::HeldCopy> copies, std::vector<core::NodeId> /*instead_of*/) {
   v1::KeepReply reply;
-  for (const auto& copy : copies) {
-    const auto lease_ms = co_await request_lease(to, copy);
-    if (!lease_ms)
-      core::log::debug("node {} did not take a document: {}", to.id.text(), lease_ms.error().detail);
-    if (!lease_ms && is_unreachable(lease_ms.error())) break;
-    const bool leased = lease_ms && *lease_ms > 0;
-    reply.add_songs(leased ? v1::PROMISED : v1::NOT_A_HOLDER);
-    if (leased)
-      reply.set_promise_ms(reply.promise_ms() == 0 ? *lease_ms : std::min(reply.promise_ms(), *lease_ms));
-  }
   reply.mutable_songs()->Resize(static_cast<int>(copies.size()), v1::NOT_A_HOLDER);
+  // Several at once, or on a distant link the first leases would end before the last ones begin.
+  std::size_t next = 0;
+  const std::function<core::Task<bool>()> step = [&]() -> core::Task<bool> {
+    if (next >= copies.size()) co_return false;
+    const auto index = next++;
+    const auto lease_ms = co_await request_lease(to, copies[index]);
+    if (!lease_ms) {
+      core::log::debug("node {} did not take a document: {}", to.id.text(), lease_ms.error().detail);
+      if (is_unreachable(lease_ms.error())) next = copies.size();
+    } else if (*lease_ms > 0) {
+      reply.set_songs(static_cast<int>(index), v1::PROMISED);
+      reply.set_promise_ms(reply.promise_ms() == 0 ? *lease_ms : std::min(reply.promise_ms(), *lease_ms));
+    }
+    co_return true;
+  };
+  co_await repair::in_lanes(step);
   co_return reply;
 }
 
