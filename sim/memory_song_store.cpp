@@ -241,7 +241,8 @@ class MemoryIncomingSong final : public IncomingSong {
         chunk_hashes(audio_) != record.chunks) {
       co_return core::fail(Errc::kCorrupted, "the bytes received are not those of the song's record");
     }
-    if (song.cover && (!cover || core::sha256(cover->bytes) != *song.cover)) {
+    if (song.cover &&
+        (cover ? core::sha256(cover->bytes) != *song.cover : on_conflict != OnConflict::kMerge)) {
       co_return core::fail(Errc::kCorrupted, "the cover received is not that of the song's record");
     }
     if (store_.clock_.now() > deadline) co_return core::fail(Errc::kDeadlineExceeded);
@@ -253,7 +254,7 @@ class MemoryIncomingSong final : public IncomingSong {
     }
     auto put = [&]() -> Result<HeldSong> {
       auto more = rewrites_ && !disk().stores(song.audio) ? song.size : 0;
-      if (song.cover && !disk().stores(*song.cover)) more += held.cover->bytes.size();
+      if (song.cover && held.cover && !disk().stores(*song.cover)) more += held.cover->bytes.size();
       if (more > 0 && !disk().fits(more)) return core::fail(Errc::kNoSpace, "the disk is full");
       auto stored = store_.put(held, audio, on_conflict);
       if (stored.song.audio == song.audio) disk().staged_ -= std::exchange(set_aside_, 0);

@@ -121,7 +121,7 @@ core::Task<Result<HeldSong>> pull_and_commit(Puller& puller, Transfer& transfer,
                                              const core::SongRecord& record,
                                              const std::vector<kademlia::Contact>& sources,
                                              OnConflict on_conflict) {
-  KADENZA_CO_TRY(auto cover, co_await puller.pull(sources));
+  KADENZA_CO_TRY(auto cover, co_await puller.pull(sources, on_conflict == OnConflict::kMerge));
   transfer.writable = false;
   co_return co_await transfer.file->commit(record, std::move(cover), on_conflict, core::Deadline::max());
 }

@@ -71,6 +71,10 @@ bool is_congestion(const core::Error& error) {
   return error.code == Errc::kDeadlineExceeded || error.code == Errc::kTooManyRequests;
 }
 
+bool is_lost(const core::Error& error) {
+  return error.code == Errc::kNotFound || error.code == Errc::kCorrupted;
+}
+
 /// Chunks that all equal those of the basis, as after an edit within the tags' padding, or that all differ.
 struct ChunkRun {
   bool equal = false;
@@ -93,14 +97,20 @@ ChunkRun chunk_run(const core::SongRecord& record, const core::SongRecord& basis
 
 }  // namespace
 
-core::Task<Result<std::optional<core::Image>>> Puller::pull(const std::vector<kademlia::Contact>& sources) {
+core::Task<Result<std::optional<core::Image>>> Puller::pull(const std::vector<kademlia::Contact>& sources,
+                                                            bool may_lack_cover) {
   if (parts_.traffic != Traffic::kForeground) {  // the cover may come with the audio
     const auto& song = record_.song;
     const bool may_be_cover = song.attachment && !song.cover && song.size >= kLargeCoverBytes &&
                               song.size <= transfer::kCoverBytesMax;
     if (may_be_cover) co_await claim_cover(song.audio);
     KADENZA_CO_TRY_VOID(co_await audio(sources));
-    co_return co_await cover(sources);
+    auto image = co_await cover(sources);
+    if (image || !is_lost(image.error())) co_return image;
+    auto embedded = co_await transfer::embedded_cover(*transfer_.file, song, parts_.clock);
+    transfer_.writable = false;  // examining it has ended the writing
+    if (embedded || may_lack_cover) co_return embedded;
+    co_return image;
   }
   using asio::experimental::awaitable_operators::operator&&;
   auto both = cover(sources) && audio(sources);
@@ -281,10 +291,11 @@ core::Task<Result<void>> Puller::write_chunks(Bytes& bytes) {
 
 core::Task<Result<std::optional<core::Image>>> Puller::cover(const std::vector<kademlia::Contact>& sources) {
   if (!record_.song.cover) co_return std::nullopt;
-  core::Error last{Errc::kUnavailable, "no source was given for the cover"};
+  core::Error last{Errc::kNotFound, "no source was given for the cover"};
   for (const auto& source : sources) {
     auto image = co_await cover_from(source);
     if (image && core::sha256(image->bytes) == *record_.song.cover) co_return std::move(*image);
+    if (!is_lost(last)) continue;  // an earlier source may still have it
     last = image ? core::Error{Errc::kCorrupted, "the source's cover does not match the record"}
                  : std::move(image).error();
   }

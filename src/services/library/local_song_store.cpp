@@ -90,6 +90,14 @@ core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read(core::SongId 
 core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read_file(core::Digest audio,
                                                                         core::ByteRange range) {
   auto work = [this, audio, range]() -> Result<std::vector<std::uint8_t>> {
+    std::unique_lock lock(mutex_);
+    const bool is_corrupt =
+        std::ranges::any_of(corrupt_, [&](const auto& one) { return one.second == audio; });
+    lock.unlock();
+    if (is_corrupt) {  // so that its repair finds the same file in a library folder
+      const auto opened = blobs::ReferenceStore::Reader(*library_.reference_store, audio).open();
+      if (opened) return blobs::read_range(opened->file, range);
+    }
     KADENZA_TRY(const auto file, library_.open_audio(audio));
     return blobs::read_range(file, range);
   };
@@ -196,7 +204,7 @@ bool LocalSongStore::note_corrupt_audio(const core::Song& song, const blobs::Dis
   corruption_seen_ = true;
   last_corruption_ = library_.options.clock->wall_now();
   std::unique_lock lock(mutex_);
-  const bool is_new_mark = corrupt_.insert(song.id).second;
+  const bool is_new_mark = corrupt_.insert_or_assign(song.id, song.audio).second;
   lock.unlock();
   const auto stored = library_.blobs.open_blob(song.audio);
   if (!stored) return true;

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <atomic>
+#include <map>
 #include <mutex>
-#include <set>
 
 #include "services/blobs/disk_file.hpp"
 #include "services/library/local_library.hpp"
@@ -81,7 +81,8 @@ class LocalSongStore final : public SongStore {
   std::atomic<core::WallTime> last_corruption_{};
   std::mutex mutex_;  // guards the two below, also while the watcher is called
   Watcher watcher_;
-  std::set<core::SongId> corrupt_;  ///< found since the start, and not stored again
+  std::map<core::SongId, core::Digest>
+      corrupt_;  ///< with their files; found since the start, and not stored again
 };
 
 }  // namespace kadenza::services::library

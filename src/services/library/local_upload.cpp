@@ -185,7 +185,8 @@ Result<HeldSong> LocalUpload::store(const core::SongRecord& record, const std::o
   if (info.digest != record.song.audio || info.size != record.song.size || info.chunks != record.chunks) {
     return core::fail(Errc::kCorrupted, "the received bytes do not match the song's record");
   }
-  if (record.song.cover && (!cover || core::sha256(cover->bytes) != *record.song.cover)) {
+  if (record.song.cover &&
+      (cover ? core::sha256(cover->bytes) != *record.song.cover : on_conflict != OnConflict::kMerge)) {
     return core::fail(Errc::kCorrupted, "the received cover does not match the song's record");
   }
   KADENZA_TRY(auto there, library_.records.get(record.song.id));
@@ -211,7 +212,7 @@ Result<HeldSong> LocalUpload::store_blobs_and_record(const core::SongRecord& rec
   std::optional<BlobReferences::Pin> cover_pin;
   if (record.song.cover) {
     cover_pin.emplace(library_.references, *record.song.cover);
-    KADENZA_TRY_VOID(library_.blobs.put_unless_stored(*record.song.cover, cover->bytes));
+    if (cover) KADENZA_TRY_VOID(library_.blobs.put_unless_stored(*record.song.cover, cover->bytes));
   }
   KADENZA_TRY_VOID(make_durable());
   return library_.writer.store(record, on_conflict);

@@ -98,7 +98,8 @@ class IncomingSong {
   /// Makes this node a holder: checks that the bytes are the record's (kCorrupted), stores audio, cover and
   /// record durably (fsync), and adds the catalogue row. Of a record that loses against one with other audio,
   /// the bytes stay: under core::hold_for_displaced(), or as superseded() below feature level 8. One that
-  /// the catalogue knows to have lost is not stored. No write() afterwards.
+  /// the catalogue knows to have lost is not stored. With kMerge the cover may be absent, which verify() then
+  /// reports. No write() afterwards.
   virtual core::Task<core::Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
                                                     OnConflict on_conflict, core::Deadline deadline) = 0;
 };

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""A stored file goes bad while its node has the only copy. What can be saved must still reach a friend."""
+import pytest
+from cluster import Cluster
+from faults import flip_a_bit
+from fixtures import mp3
+from kadenza import wait_until
+from test_folder_backup import add, wait_backed_up
+from test_folders import write_album
+from test_playlist_covers import picture
+
+COVER = picture("red")
+
+
+@pytest.fixture
+def cluster(new_node):
+    made = Cluster(new_node)
+    yield made
+    made.close()
+
+
+def corrupt_and_invite(cluster, file):
+    (owner,) = cluster.nodes
+    owner.stop()
+    flip_a_bit(owner.blobs()[file], 100)
+    owner.start()
+    return cluster.add()
+
+
+def test_a_corrupt_copy_is_repaired_from_the_library_folder(cluster, tmp_path):
+    owner = cluster.add()
+    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
+    song = owner.stored(path)
+    add(owner, tmp_path / "music")
+    friend = corrupt_and_invite(cluster, song["audio_hash"])
+    wait_backed_up(owner)
+    wait_until(lambda: friend.holds(song), "the friend has the song", 90)
+    assert friend.audio(song["id"]).content == owner.audio(song["id"]).content == path.read_bytes()
+
+
+def test_a_corrupt_cover_is_taken_from_the_tags_again(cluster):
+    owner = cluster.add()
+    song = owner.stored(mp3.tune(1, cover=COVER, title="Embedded", artist="Ana", album="Tides"))
+    friend = corrupt_and_invite(cluster, song["cover_hash"])
+    wait_until(lambda: friend.holds(song), "the friend has the song", 90)
+    assert friend.blobs()[song["cover_hash"]].read_bytes() == COVER
+
+
+def test_a_lost_cover_does_not_keep_its_song_from_being_copied(cluster, tmp_path):
+    owner = cluster.add()
+    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
+    (path.parent / "cover.jpg").write_bytes(COVER)
+    assert owner.cli("upload", tmp_path / "music").returncode == 0
+    (song,) = owner.json("/songs")["items"]
+    friend = corrupt_and_invite(cluster, song["cover_hash"])
+    wait_until(lambda: friend.holds(song), "the friend has the song", 90)
+    owner.kill()
+    wait_until(lambda: friend.audio(song["id"]).content == path.read_bytes(), "the friend plays it")
