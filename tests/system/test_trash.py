@@ -173,6 +173,18 @@ def test_prune_moves_a_deleted_file_to_the_trash_and_empty_frees_its_backup(frie
     wait_until(lambda: not ben.holds(song), "the backup is freed")
 
 
+def test_empty_does_not_count_a_file_that_a_friends_folder_still_keeps(friends):
+    ben, ana, paths = friends
+    song = collection.songs(ana)["One 2"]
+    paths[1].unlink()
+    folder(ana, "scan")
+    folder(ana, "prune", "--all")
+    assert {entry["foreign"] for entry in wait_trash(ben, 2)} == {False, True}
+    emptied = ben.cli("trash", "empty", "--yes").stdout
+    assert "Deleted: 0 files" in emptied and "exist nowhere else: 1" not in emptied, emptied
+    assert ben.holds(song)
+
+
 def test_empty_skips_a_friends_folder(friends, tmp_path):
     ben, ana, _ = friends
     listed = folder(ana, "remove", tmp_path / "Music")

@@ -227,6 +227,21 @@ TrashStep expire_entries(middleware::Client& client, const boost::json::array& e
   co_return core::Result<void>();
 }
 
+/// Without those whose file stays because another of its entries is skipped.
+boost::json::array freeing(const TrashRun& run, const boost::json::array& entries,
+                           const TrashEmptied& emptied) {
+  std::set<std::string> skipped, staying;
+  for (const auto& one : emptied.skipped) skipped.insert(text_of(one, "id"));
+  for (const auto& entry : run.selected) {
+    if (skipped.contains(text_of(entry, "id"))) staying.insert(text_of(entry, "hash"));
+  }
+  boost::json::array found;
+  for (const auto& entry : entries) {
+    if (!staying.contains(text_of(entry, "hash"))) found.push_back(entry);
+  }
+  return found;
+}
+
 boost::json::value trash_preview(const boost::json::array& entries) {
   std::set<std::string> kept, of_songs;
   for (const auto& entry : entries) {
@@ -259,14 +274,14 @@ core::Result<void> confirm_and_expire(const TrashRun& run, const boost::json::ar
     // The list belongs to the question, so it must not vanish into a redirected standard output.
     Console prompt{run.console.err, run.console.err};
     print_trash_entries(prompt, entries, id_length);
-    print_preview(trash_preview(entries), prompt.out);
+    print_preview(trash_preview(freeing(run, entries, emptied)), prompt.out);
     if (!confirms(prompt, tr("Delete these files from every node? This cannot be undone. [y/N] "))) {
       return core::fail(core::Errc::kConflict,
                         tr("Nothing was deleted. Confirm at a terminal, or add --yes."));
     }
   } else if (!run.json) {
     print_trash_entries(run.console, entries, id_length);
-    print_preview(trash_preview(entries), run.console.out);
+    print_preview(trash_preview(freeing(run, entries, emptied)), run.console.out);
   }
   return run_writing_client(run.line.client, run.console, [&](middleware::Client& client) {
     return expire_entries(client, entries, !run.options.ids.empty(), emptied);
@@ -285,7 +300,8 @@ ExitCode run_trash_empty(const TrashRun& run) {
     }
   }
   if (run.options.dry_run) {
-    const boost::json::value plan{{"dry_run", true}, {"preview", trash_preview(entries)}};
+    const boost::json::value plan{{"dry_run", true},
+                                  {"preview", trash_preview(freeing(run, entries, emptied))}};
     if (!run.json) print_preview(plan.at("preview"), run.console.out, true);
     run.console.out << (run.json ? boost::json::serialize(plan)
                                  : tr("This was a dry run. Nothing was changed."))
@@ -296,12 +312,12 @@ ExitCode run_trash_empty(const TrashRun& run) {
   if (!ended && emptied.files == 0) return failed(run.console, ended.error(), run.json);
   boost::json::object report{
       {"files", emptied.files}, {"bytes", emptied.bytes}, {"skipped", emptied.skipped}};
-  report["preview"] = trash_preview(entries);
+  report["preview"] = trash_preview(freeing(run, entries, emptied));
   if (!ended) report["error"] = error_json(ended.error());
   if (run.json) {
     run.console.out << boost::json::serialize(report) << '\n';
   } else {
-    report["files"] = trash_files_of(emptied.deleted).size();
+    report["files"] = trash_files_of(freeing(run, emptied.deleted, emptied)).size();
     print_emptied(run.console, std::move(report), run.trash.entries);
   }
   if (!ended) return failed(run.console, ended.error(), false);
