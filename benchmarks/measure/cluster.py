@@ -187,11 +187,12 @@ def rate_rows(measured, entry):
         raise RuntimeError(f"the entry lacks {len(remote)} of {len(songs)} songs; {LISTENERS} are needed")
     turns = [remote[at:at + LISTENERS] for at in range(0, len(remote) - LISTENERS + 1, LISTENERS)]
     megabytes = sum(song["size"] for turn in turns for song in turn) / 1e6
-    faults_before = memory.page_faults(entry)
+    faults_before, busy_before = memory.page_faults(entry), measured.busy_seconds()
     rates = [measured.megabytes_per_second(entry, turn) for turn in turns]
-    faults = memory.page_faults(entry) - faults_before
+    faults, busy = memory.page_faults(entry) - faults_before, measured.busy_seconds() - busy_before
     yield Row(f"cluster of 5: songs of 20 MB from others, {LISTENERS} listeners, each song once", "MB/s", rates,
-              p99=min(rates), peer=f"entry node: {number(faults / megabytes)} page faults per MB, memory then "
+              p99=min(rates), peer=f"{number(1000 * busy / megabytes)} ms of CPU time per MB, all nodes together; "
+              f"entry node: {number(faults / megabytes)} page faults per MB, memory then "
               f"{number(entry.memory())} MB", target="≥ 150", reached=statistics.median(rates) >= 150)
 
 

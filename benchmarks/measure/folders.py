@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Library folders on a lone node: first scan, rescan, a new file, and the disk space that they take."""
+import itertools
 import json
 import os
 import statistics
@@ -11,7 +12,8 @@ from typing import Any
 
 from fixtures import mp3
 from kadenza import Node, wait_until
-from measure import memory, reupload
+from measure import datasets, memory, reupload
+from measure.load import in_turn, median_ratio
 from measure.table import Row, number
 
 LARGE_SONGS = 100
@@ -19,6 +21,7 @@ MANY_FILES = 200_000
 # Of MANY_FILES. A rescan does the same for every file, but adding 200,000 songs first would take many minutes.
 FILES_PER_SONG = 4
 ANALYSED_SONGS = 2000
+LARGE_ALBUM_TRACKS = 300
 TREE_SONGS, WIDE_SONGS = 50_000, 10_000
 
 
@@ -62,6 +65,30 @@ def write_songs(folder: Path, songs: int, files_per_song: int = 1) -> None:
 
 def disk_bytes(folder: Path) -> int:
     return sum(path.lstat().st_blocks * 512 for path in folder.rglob("*") if path.name != "ballast")
+
+
+def large_album_row(bench: Any) -> Row:
+    """Each commit regroups the albums that it touches."""
+    def scan(tracks: int) -> float:
+        music, node = bench.scratch / f"albums-of-{tracks}", datasets.standalone(bench, f"album-scan-{next(runs)}")
+        for index in range(0 if music.exists() else 3 * LARGE_ALBUM_TRACKS):
+            album, track = music / f"Album {index // tracks}", index % tracks + 1
+            album.mkdir(parents=True, exist_ok=True)
+            (album / f"{track:03}.mp3").write_bytes(
+                mp3.tune(index, title=f"Song {index}", artist="Artist", album=album.name, track=track))
+        let_settle()
+        before = memory.busy_seconds(node)
+        folder_seconds(node, "add", music)
+        busy = memory.busy_seconds(node) - before
+        node.kill()
+        return float(1000 * busy / (3 * LARGE_ALBUM_TRACKS))
+
+    runs = itertools.count()
+    large, small = in_turn(lambda: scan(LARGE_ALBUM_TRACKS), lambda: scan(10), bench.rounds)
+    ratio = median_ratio(large, small)
+    return Row(f"CPU time to scan a song of an album of {LARGE_ALBUM_TRACKS}", "ms", large,
+               peer=f"albums of 10: {number(statistics.median(small))}; ratio {ratio:.2f}",
+               target="≤ 1.2 × albums of 10", reached=ratio <= 1.2)
 
 
 def new_file_seconds(node: Node, folder: Path, index: int) -> float:
@@ -204,6 +231,7 @@ def rows(bench: Any) -> Iterator[Row]:
     yield from measured(bench, "small", small_rows)
     yield from measured(bench, "large", large_rows)
     yield from measured(bench, "disk", disk_rows)
+    yield large_album_row(bench)
 
 
 def many_files_rows(bench: Any) -> Iterator[Row]:

@@ -16,7 +16,9 @@ def description(repository):
                      if line.startswith(key)), "?")
 
     commit = subprocess.run(["git", "-C", repository, "describe", "--always", "--dirty"], capture_output=True, text=True)
-    return {"date": time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()),
+    version = subprocess.run([os.environ["KADENZA_BIN"], "--version"], capture_output=True, text=True)
+    return {"program": version.stdout.strip().capitalize(),
+            "date": time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()),
             "processor": f"{os.cpu_count()} × {first('/proc/cpuinfo', 'model name')}",
             "memory": f"{int(first('/proc/meminfo', 'MemTotal').split()[0]) / 1e6:.0f} GB",
             "system": f"Linux {platform.release()}, Debian {Path('/etc/debian_version').read_text().strip()}",

@@ -43,10 +43,6 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "backup-album": backup_costs.album_rows, "backup-journey": backup_journey.rows,
           "together": together.rows, "radio": radio.speed_rows, "radio-quality": radio.quality_rows,
           "grouping": radio.grouping_rows, "only-mine": radio.only_mine_rows}
-OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
-                "slow-links", "streaming", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore", "together",
-                "backup-traffic", "backup-link", "backup-seed", "backup-writes", "backup-album", "backup-journey",
-                "backup-reads"}
 PAGE = "docs/reference/benchmarks.md"
 NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 
@@ -158,7 +154,7 @@ def measure_group(bench, name, rows, timeout):
 
 
 def measure(chosen, scratch, arguments):
-    """Returns all rows, and the names of the groups that failed."""
+    """Returns the rows by group, and the names of the groups that failed."""
     cache, music = arguments.cache, None
     if not all(name.startswith("backup") for name in chosen):  # those write their own files
         say("preparing the library (made once, then kept)")
@@ -178,10 +174,7 @@ def measure(chosen, scratch, arguments):
                 done.save(name, rows[name])
             else:
                 failed.append(name)
-                continue
-            if arguments.write_docs:
-                manual.update(REPOSITORY / PAGE, sorted(GROUPS, key=lambda group: group in OF_A_CLUSTER), {name: rows[name]})
-    return [row for group in rows.values() for row in group], failed
+    return rows, failed
 
 
 def parse_arguments():
@@ -196,14 +189,17 @@ def parse_arguments():
     parser.add_argument("--timeout", metavar="SECONDS", type=int, default=0, help="give up a group after this time")
     output = parser.add_mutually_exclusive_group()
     output.add_argument("--write-docs", action="store_true",
-                        help=f"after each group, replace its section of {PAGE}")
+                        help=f"measure the groups of {PAGE}, and replace its figures if all finish")
     output.add_argument("--smoke", action="store_true", help="use tiny sizes, to test the benchmarks; the figures mean nothing")
     parser.add_argument("--cache", metavar="DIR", type=Path,
                         default=Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kadenza-bench",
                         help="where generated libraries are kept (%(default)s)")
     parser.add_argument("--scratch", metavar="DIR", type=Path, default=REPOSITORY / "build",
                         help="on the disk to be measured (build)")
-    return parser.parse_args()
+    arguments = parser.parse_args()
+    if arguments.write_docs and (arguments.only or arguments.scale != 1):
+        parser.error("--write-docs measures the whole page at full size; add --resume to keep finished groups")
+    return arguments
 
 
 def main():
@@ -214,11 +210,15 @@ def main():
     urllib3.disable_warnings()
     described = machine.description(REPOSITORY)
     with tempfile.TemporaryDirectory(prefix="bench-", dir=arguments.scratch) as scratch:
-        rows, failed = measure(arguments.only or list(GROUPS), scratch, arguments)
+        chosen = manual.GROUPS if arguments.write_docs else arguments.only or list(GROUPS)
+        measured, failed = measure(chosen, scratch, arguments)
+        rows = [row for group in measured.values() for row in group]
         print(table.as_json(rows, described) if arguments.json else table.markdown(rows), flush=True)
     if failed:
         say(f"failed: {', '.join(failed)}")
         return 2
+    if arguments.write_docs:
+        manual.write(REPOSITORY / PAGE, measured, described)
     return 0 if all(row.reached is not False for row in rows) else 1
 
 

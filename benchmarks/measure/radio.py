@@ -13,7 +13,7 @@ from typing import Any
 
 import mutagen
 from kadenza import Node, wait_until
-from measure import datasets
+from measure import datasets, memory
 from measure.table import Row, number
 from subsonic import new_app
 
@@ -61,16 +61,18 @@ def speed_rows(bench: Any) -> Iterator[Row]:
     """Synthetic rows with random vectors."""
     node = datasets.standalone(bench, "radio", datasets.catalogue(bench, RADIO_SONGS))
     songs, noise = datasets.all_songs(node), random.Random(1)
-    before = node.memory("Pss_Anon")
-    first = milliseconds(node, "/me/shuffle")
+    milliseconds(node, "/me/shuffle")  # creates the database of vectors
     with contextlib.closing(sqlite3.connect(node.data / "sound-1.db")) as database, database:
         database.executemany("REPLACE INTO vectors VALUES (NULL, ?, ?)", (
             (int.from_bytes(base64.b32decode(song["audio_hash"][:16], casefold=True)[:8], signed=True),
              noise.randbytes(120)) for song in songs))
-    first += milliseconds(node, "/me/shuffle")
+    node.stop()
+    memory.settle(node.start())
+    before = node.memory("Pss_Anon")
+    first = milliseconds(node, "/me/shuffle")
     times = [milliseconds(node, f"/songs/{song['id']}/similar", limit=20) for song in noise.sample(songs, 200)]
     added = node.memory("Pss_Anon") - before
-    yield Row("first radio after a start, 100,000 songs", "ms", [first])
+    yield Row("first radio after a start, 100,000 songs", "ms", [first], target="≤ 1 s", reached=first <= 1000)
     yield Row("radio of 20 among 100,000 songs", "ms", times, target="≤ 20 ms", reached=statistics.median(times) <= 20)
     yield Row("memory that radio adds, 100,000 songs", "MB", [added], target="≤ 20 MB", reached=added <= 20)
 
