@@ -46,6 +46,21 @@ def test_a_corrupt_cover_is_taken_from_the_tags_again(cluster):
     assert friend.blobs()[song["cover_hash"]].read_bytes() == COVER
 
 
+def test_a_new_replica_gets_the_cover_from_any_node_that_has_it(cluster, tmp_path):
+    first = cluster.add("--replicas", 4)
+    others = [first, *cluster.grow(3)[1:]]
+    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
+    (path.parent / "cover.jpg").write_bytes(COVER)
+    assert first.cli("upload", tmp_path / "music").returncode == 0
+    (song,) = first.json("/songs")["items"]
+    wait_until(lambda: all(node.holds(song) for node in others), "the song is replicated", 90)
+    for node in others[:2]:
+        flip_a_bit(node.blobs()[song["cover_hash"]], 100)
+    late = cluster.add()
+    wait_until(lambda: late.holds(song), "the new node has the song", 90)
+    assert late.blobs()[song["cover_hash"]].read_bytes() == COVER
+
+
 def test_a_lost_cover_does_not_keep_its_song_from_being_copied(cluster, tmp_path):
     owner = cluster.add()
     (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)

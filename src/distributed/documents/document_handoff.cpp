@@ -47,7 +47,7 @@ core::Task<core::Result<std::uint32_t>> DocumentHandoff::request_lease(kademlia:
   const bool is_offered = *state && held_document(id, **state).version == copy.version;
   if (!is_offered) co_await copies_.refresh(id);
   if (!*state) co_return 0;
-  const auto by = clock_.now() + transfer_timeout((*state)->size());
+  const auto by = clock_.now() + transfer_timeout(repair::kLanes * (*state)->size());
   v1::MergeDocumentRequest request;
   request.set_id(messages::bytes_of(id));
   request.set_state(std::move(**state));

@@ -47,8 +47,10 @@ core::Task<Result<std::uint64_t>> Fetcher::fetch(HeldCopy wanted, kademlia::Cont
   const bool adopted = co_await parts_.holder.adopt(record);
   if (adopted) co_return with_song;
   auto sources = co_await sources_of(record.song, source);
+  auto cover_sources = co_await cover_sources_of(record.song, source);
   const auto stored = co_await parts_.holder.store(record, std::move(sources), OnConflict::kMerge,
-                                                   parts_.clock.now() + kStartTimeout, parts_.replicas);
+                                                   parts_.clock.now() + kStartTimeout, parts_.replicas,
+                                                   std::move(cover_sources));
   if (!stored) co_return std::unexpected(stored.error());
   co_return stored->added ? record.song.size : 0;
 }
@@ -89,6 +91,22 @@ core::Task<std::vector<kademlia::Contact>> Fetcher::sources_of(core::Song song, 
   }
   sources.push_back(source);
   co_return sources;
+}
+
+/// Every node that could have the cover. None while one is offline, since the cover is then not known to be
+/// lost.
+core::Task<std::vector<kademlia::Contact>> Fetcher::cover_sources_of(core::Song song,
+                                                                     kademlia::Contact source) {
+  std::vector<kademlia::Contact> nodes;
+  if (!song.cover) co_return nodes;
+  const auto partition = placement::partition_of(song.id, parts_.settings.partition_bits);
+  const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kRecordTime);
+  if (std::ranges::any_of(order, &placement::Candidate::silent)) co_return nodes;
+  nodes.push_back(source);
+  for (const auto& candidate : order) {
+    if (!candidate.self && candidate.contact.id != source.id) nodes.push_back(candidate.contact);
+  }
+  co_return nodes;
 }
 
 core::Task<Result<void>> Fetcher::mend(core::SongId id, std::optional<kademlia::Contact> offered) {

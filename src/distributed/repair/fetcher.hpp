@@ -52,6 +52,7 @@ class Fetcher {
   core::Task<core::Result<std::uint64_t>> fetch_song_of(core::Song hold, kademlia::Contact source);
   /// `source`, after the other replicas if it has the song in a library folder.
   core::Task<std::vector<kademlia::Contact>> sources_of(core::Song song, kademlia::Contact source);
+  core::Task<std::vector<kademlia::Contact>> cover_sources_of(core::Song song, kademlia::Contact source);
 
   const Parts parts_;
 };

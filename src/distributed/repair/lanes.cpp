@@ -15,6 +15,7 @@ core::Task<void> lane(const std::function<core::Task<bool>()>& step) {
 
 core::Task<void> in_lanes(const std::function<core::Task<bool>()>& step) {
   using namespace boost::asio::experimental::awaitable_operators;
+  static_assert(kLanes == 4);
   co_await (lane(step) && lane(step) && lane(step) && lane(step));
 }
 

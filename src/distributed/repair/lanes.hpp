@@ -7,7 +7,9 @@
 
 namespace kadenza::distributed::repair {
 
-/// Runs `step` in four coroutines at once, each until it says that nothing is left.
+inline constexpr unsigned kLanes = 4;
+
+/// Runs `step` in kLanes coroutines at once, each until it says that nothing is left.
 core::Task<void> in_lanes(const std::function<core::Task<bool>()>& step);
 
 }  // namespace kadenza::distributed::repair

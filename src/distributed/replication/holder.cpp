@@ -120,8 +120,9 @@ core::Task<Result<v1::ReceiveReply>> serve_receive(v1::ReceiveRequest request) {
 core::Task<Result<HeldSong>> pull_and_commit(Puller& puller, Transfer& transfer,
                                              const core::SongRecord& record,
                                              const std::vector<kademlia::Contact>& sources,
+                                             const std::vector<kademlia::Contact>& all_nodes,
                                              OnConflict on_conflict) {
-  KADENZA_CO_TRY(auto cover, co_await puller.pull(sources, on_conflict == OnConflict::kMerge));
+  KADENZA_CO_TRY(auto cover, co_await puller.pull(sources, all_nodes));
   transfer.writable = false;
   co_return co_await transfer.file->commit(record, std::move(cover), on_conflict, core::Deadline::max());
 }
@@ -224,12 +225,13 @@ Result<void> Holder::check_date(const core::Song& song, OnConflict on_conflict) 
 
 core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                            OnConflict on_conflict, core::Deadline deadline) {
-  return store(std::move(record), std::move(sources), on_conflict, deadline, parts_.replicas);
+  return store(std::move(record), std::move(sources), on_conflict, deadline, parts_.replicas, {});
 }
 
 core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                            OnConflict on_conflict, core::Deadline deadline,
-                                           RemoteReplicas& through) {
+                                           RemoteReplicas& through,
+                                           std::vector<kademlia::Contact> all_nodes) {
   const auto& song = record.song;
   KADENZA_CO_TRY_VOID(check_date(song, on_conflict));
   Storing storing(*this, song.id);
@@ -253,7 +255,8 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
   // Nobody waits for a new version of a file in a library folder.
   const auto traffic =
       on_conflict == OnConflict::kMerge && song.source ? Traffic::kBackground : through.traffic();
-  auto stored = co_await copy(record, std::move(sources), on_conflict, deadline, through, traffic);
+  auto stored = co_await copy(record, std::move(sources), on_conflict, deadline, through, traffic,
+                              std::move(all_nodes));
   if (stored) claims_.release(song.id, upload_of(song));
   co_return stored;
 }
@@ -291,15 +294,16 @@ core::Task<Result<void>> Holder::wait_for_another(core::Deadline deadline) {
 
 core::Task<Result<void>> Holder::mend(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                       core::Deadline deadline, RemoteReplicas& through, Traffic traffic) {
-  const auto copied =
-      co_await copy(record, std::move(sources), OnConflict::kKeep, deadline, through, traffic);
+  auto copying = copy(record, std::move(sources), OnConflict::kKeep, deadline, through, traffic, {});
+  const auto copied = co_await std::move(copying);
   if (!copied) co_return std::unexpected(copied.error());
   co_return Result<void>();
 }
 
 core::Task<Result<HeldSong>> Holder::copy(const core::SongRecord& record,
                                           std::vector<kademlia::Contact> sources, OnConflict on_conflict,
-                                          core::Deadline deadline, RemoteReplicas& through, Traffic traffic) {
+                                          core::Deadline deadline, RemoteReplicas& through, Traffic traffic,
+                                          std::vector<kademlia::Contact> all_nodes) {
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto transfer = transfers_.begin(record.song.audio);
   if (!transfer->file) {
@@ -309,7 +313,7 @@ core::Task<Result<HeldSong>> Holder::copy(const core::SongRecord& record,
                             parts_.timers, parts_.blocking, traffic,     source_turn_};
   Puller puller(means, record, *transfer);
   try {
-    auto stored = co_await pull_and_commit(puller, *transfer, record, sources, on_conflict);
+    auto stored = co_await pull_and_commit(puller, *transfer, record, sources, all_nodes, on_conflict);
     if (!stored) transfers_.suspend(transfer, executor);
     co_return stored;
   } catch (const boost::asio::multiple_exceptions& both) {  // audio and cover were cancelled

@@ -113,12 +113,14 @@ class Holder {
                                                               std::vector<kademlia::Contact> sources,
                                                               services::library::OnConflict on_conflict,
                                                               core::Deadline deadline);
-  /// The same, reading from the sources by other means: repair's, which go slowly.
+  /// The same, reading from the sources by other means: repair's, which go slowly. With kMerge, a song whose
+  /// cover none of `all_nodes` has is stored without it; an empty list requires the cover.
   core::Task<core::Result<services::library::HeldSong>> store(core::SongRecord record,
                                                               std::vector<kademlia::Contact> sources,
                                                               services::library::OnConflict on_conflict,
                                                               core::Deadline deadline,
-                                                              RemoteReplicas& through);
+                                                              RemoteReplicas& through,
+                                                              std::vector<kademlia::Contact> all_nodes);
 
   /// Becomes a holder of what this node received itself, once no other call is storing the song.
   core::Task<core::Result<services::library::HeldSong>> store(
@@ -145,7 +147,8 @@ class Holder {
                                                              std::vector<kademlia::Contact> sources,
                                                              services::library::OnConflict on_conflict,
                                                              core::Deadline deadline, RemoteReplicas& through,
-                                                             Traffic traffic);
+                                                             Traffic traffic,
+                                                             std::vector<kademlia::Contact> all_nodes);
   core::Task<core::Result<std::unique_ptr<services::library::IncomingSong>>> allocate(
       const core::Song& song, core::Deadline deadline);
   core::Task<core::Result<void>> make_whole(core::SongRecord record, std::vector<kademlia::Contact> sources,

@@ -98,7 +98,7 @@ ChunkRun chunk_run(const core::SongRecord& record, const core::SongRecord& basis
 }  // namespace
 
 core::Task<Result<std::optional<core::Image>>> Puller::pull(const std::vector<kademlia::Contact>& sources,
-                                                            bool may_lack_cover) {
+                                                            const std::vector<kademlia::Contact>& all_nodes) {
   if (parts_.traffic != Traffic::kForeground) {  // the cover may come with the audio
     const auto& song = record_.song;
     const bool may_be_cover = song.attachment && !song.cover && song.size >= kLargeCoverBytes &&
@@ -109,7 +109,10 @@ core::Task<Result<std::optional<core::Image>>> Puller::pull(const std::vector<ka
     if (image || !is_lost(image.error())) co_return image;
     auto embedded = co_await transfer::embedded_cover(*transfer_.file, song, parts_.clock);
     transfer_.writable = false;  // examining it has ended the writing
-    if (embedded || may_lack_cover) co_return embedded;
+    if (embedded) co_return embedded;
+    if (all_nodes.empty()) co_return image;
+    image = co_await cover(all_nodes);
+    if (!image && is_lost(image.error())) co_return std::nullopt;
     co_return image;
   }
   using asio::experimental::awaitable_operators::operator&&;

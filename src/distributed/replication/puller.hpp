@@ -43,10 +43,10 @@ class Puller {
 
   /// Writes the rest of the audio to the transfer's file, and returns the verified cover if the song has one.
   /// Other songs with that cover may wait until this object is destroyed, so commit the file first.
-  /// With `may_lack_cover`, a background copy returns none if every source has lost it, so that the audio is
-  /// still saved.
+  /// If a background copy's sources have lost the cover, it is taken from the tags, or else from `all_nodes`.
+  /// If those are given and lack it too, the result is none, so that the audio is still saved.
   core::Task<core::Result<std::optional<core::Image>>> pull(const std::vector<kademlia::Contact>& sources,
-                                                            bool may_lack_cover);
+                                                            const std::vector<kademlia::Contact>& all_nodes);
 
  private:
   core::Task<core::Result<void>> audio(const std::vector<kademlia::Contact>& sources);
