@@ -283,6 +283,11 @@ core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, 
   std::vector<placement::ExtraReplica> extras;
   if (!may_stay_here || !cut_off) {
     order = co_await order_of(id, deadline);
+    // The write would fail, and a replica that was given up may have returned since the last lookup.
+    if (!may_stay_here && order.size() < parts_.settings.write_quorum_of(parts_.enrolled())) {
+      co_await parts_.directory.renew(partition_of(id, parts_.settings.partition_bits), deadline);
+      order = co_await order_of(id, deadline);
+    }
     extras = placement::extra_replicas(order, parts_.settings.replicas());
   }
   KADENZA_CO_TRY(seen.copies, co_await write(id, changed, std::move(order), fallback.receipt, deadline));
