@@ -194,6 +194,8 @@ Task<Result<void>> AnnotationCache::install(User& user, std::string name, Store:
     if (meanwhile.state != before) continue;
     loaded.at = clock_.now();
     loaded.unsettled_until = before ? meanwhile.unsettled_until : loaded.at + kReloadUnsettledAfter;
+    // The head has arrived before its part.
+    if (read.document == Document()) loaded.unsettled_until = loaded.at + kUnsettledFor;
     loaded.version = version;
     loaded.complete = read.complete;
     loaded.partial &= read.partial;
