@@ -83,7 +83,6 @@ export class Replica {
   #enqueue(pending: Pending): Promise<void> {
     const { commands, expected, condition } = pending;
     this.#pending.push(pending);
-    this.#show();
     const timer = setTimeout(() => {
       this.stalled = true;
       if (expected) this.on.noNode();
@@ -110,6 +109,8 @@ export class Replica {
       }
     });
     this.#sending = sent.catch(() => {});
+    // Last, because `changed` may enqueue another command, which must follow this one.
+    this.#show();
     return sent;
   }
 
