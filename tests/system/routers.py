@@ -4,6 +4,8 @@
 The "internet" is one more virtual switch. Like every test LAN it has no link to the machine's own network.
 """
 import fcntl
+import functools
+import itertools
 import re
 import shlex
 import subprocess
@@ -12,7 +14,7 @@ from cluster import id_of, order, raw_id
 from fixtures import mp3
 from hosts import RPC_PORT
 from kadenza import BINARY, REPOSITORY, wait_until
-from machines import operate
+from machines import operate, wait_connected
 
 # miniupnpd refuses to work on the ranges that are reserved for documentation.
 PUBLIC_SUBNET = "11.0.0"
@@ -268,9 +270,20 @@ def wait_reachability(node, state):
     wait_until(lambda: connectivity(node)["reachability"] == state, f"{node.name} is {state}", 90)
 
 
+def calls(node, other):
+    return node.cli("rpc", other.name, "Node.Describe", "--data", node.data).returncode == 0
+
+
+def wait_reconnected(nodes):
+    """After a router fault. A member stays listed as healthy until a request finds its connection dead."""
+    for node, other in itertools.permutations(nodes, 2):
+        wait_until(functools.partial(calls, node, other), f"{node.name} reaches {other.name}", 90)
+    wait_connected(nodes)
+
+
 def wait_path(node, other, path):
     def reached():
-        node.cli("rpc", other.name, "Node.Describe", "--data", node.data)
+        calls(node, other)
         return seen_by(node, other).get("path") == path
 
     wait_until(reached, f"the path from {node.name} to {other.name} is {path}", 90)

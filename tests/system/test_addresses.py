@@ -6,7 +6,7 @@ import pytest
 from hosts import RPC_PORT
 from kadenza import wait_until
 from machines import SERVE_IPV6, check_shared, first_node, form_cluster, root_of, token_of, trusts, wait_connected
-from routers import found, join, seen_by, wait_path
+from routers import found, join, seen_by, wait_path, wait_reconnected
 
 
 @pytest.mark.timeout(600)
@@ -33,7 +33,7 @@ def test_names_are_resolved_again_after_all_addresses_change(internet, next_tune
         return [contact["endpoint"] for bucket in first.json("/network")["buckets"] for contact in bucket["contacts"]]
 
     wait_until(lambda: contacts() == [f"{machines[1].addresses[0]}:{RPC_PORT}"], "Kademlia has the new address", 120)
-    wait_connected([first, second])
+    wait_reconnected([first, second])
     check_shared([first, second], next_tune)
 
 

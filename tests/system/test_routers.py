@@ -10,7 +10,8 @@ from cluster import id_of, raw_id
 from hosts import RPC_PORT
 from kadenza import wait_until
 from machines import check_shared, operate, refusal, token_of, wait_connected
-from routers import connectivity, found, invited, join, seen_by, song_only_on, wait_path, wait_reachability, wait_relays
+from routers import (connectivity, found, invited, join, seen_by, song_only_on, wait_path, wait_reachability,
+                     wait_reconnected, wait_relays)
 
 
 def check_stored_everywhere(nodes, next_tune):
@@ -96,7 +97,7 @@ def test_a_song_keeps_playing_through_a_router_fault(internet, next_tune, fault)
     holder, listener = join(public, *(router.host() for router in routers))
     wait_connected([public, holder, listener])
     play_through(listener, holder, routers[0], lambda: fault(*routers))
-    wait_connected([public, holder, listener])
+    wait_reconnected([public, holder, listener])
     check_shared([public, holder, listener], next_tune)
 
 
