@@ -320,7 +320,8 @@ def test_the_service_sees_only_the_folders_that_root_named(installed, next_tune)
 def test_the_command_that_a_restore_prints_reads_the_new_folder(installed, next_tune):
     machine = installed()
     machine.write("Music/01.mp3", next_tune(title="Moved"))
-    printed = machine.run(f"""{SET_UP}; {ADD_FOLDER}; sudo kadenza folder restore ~/Music --to "Ana's disk" """)
+    machine.run(f"{SET_UP}; {ADD_FOLDER}")
+    printed = machine.run("""sudo kadenza folder restore ~/Music --to "Ana's disk" """)
     machine.run("rm -r Music; " + re.search("run: (.*)", printed)[1])
     wait_song(machine, "Moved")
 
