@@ -124,6 +124,11 @@ async function open(node: KadenzaNode, song: Song): Promise<Page> {
   await page.addInitScript(() => localStorage.setItem('kadenza.preferences', '{"autoplay":false}'));
   await signIn(page, node, `/album/${song.album_id}`);
   await page.getByRole('button', { name: 'Play Part 1' }).waitFor();
+  // On a link that is limited by then, the page's first reads can time out and make the replicas look offline.
+  await page.waitForFunction(() => {
+    const loaded = performance.getEntriesByType('resource');
+    return ['me/events', 'me/bookmarks'].every((path) => loaded.some(({ name }) => name.includes(path)));
+  });
   return page;
 }
 
