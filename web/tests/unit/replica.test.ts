@@ -14,7 +14,8 @@ it('sends a command before the one that its effect causes, and never takes that 
   } as Session;
   vi.mocked(readSession).mockImplementation(async () => stored);
   vi.mocked(sendCommand).mockImplementation(
-    async (_, { repeat = stored.timeline.repeat }) => (stored = { ...stored, timeline: { ...stored.timeline, repeat } }),
+    async (_, { repeat = stored.timeline.repeat }) =>
+      (stored = { ...stored, timeline: { ...stored.timeline, repeat } }),
   );
   const shown: string[] = [];
   const replica: Replica = new Replica(stored, 'ana', {
