@@ -8,6 +8,7 @@
 #include "core/error.hpp"
 #include "core/task.hpp"
 #include "services/folders/folder_state.hpp"
+#include "services/folders/scanning/walk.hpp"
 
 /// Recognises a deleted file that another encoding has replaced, such as an MP3 after a FLAC rip. That is a
 /// guess, so it releases nothing: the file raises no alarm, and a plain restore leaves it out. On the
