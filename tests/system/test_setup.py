@@ -2,6 +2,7 @@
 """scripts/setup on other distributions. apt reads a made-up list of packages, and installs are only recorded."""
 import os
 import subprocess
+import sys
 
 import pytest
 from kadenza import REPOSITORY
@@ -12,6 +13,17 @@ case $1 in
   install) echo "$*" >>"$APT_HOME/calls" ;;
   *) exec /usr/bin/apt-get "$@" ;;
 esac
+"""
+# Loads ./bench, and prints the modules of Debian's packages that the repository's own files import.
+BENCH_IMPORTS = """
+import builtins, runpy, sys
+def traced(name, scope=None, *more, original=builtins.__import__, **options):
+    module = original(name, scope, *more, **options)
+    if (scope or {}).get("__file__", "").startswith(sys.argv[1]) and "dist-packages" in str(module):
+        print(name.split(".")[0])
+    return module
+builtins.__import__ = traced
+runpy.run_path(sys.argv[1] + "/benchmarks/measure/main.py")
 """
 
 
@@ -37,15 +49,15 @@ class System:
     def set_installed(self, names):
         (self.home / "dpkg/status").write_text(self.stanzas(["dpkg", *names], "Status: install ok installed"))
 
-    def set_up(self):
+    def set_up(self, purpose="run"):
         """Returns the result, and the words of each call to apt-get."""
         if subprocess.run(["unshare", "--map-root-user", "--mount", "true"]).returncode != 0:
             pytest.skip("needs a user namespace")
         (self.home / "calls").write_text("")
         result = subprocess.run(
             ["unshare", "--map-root-user", "--mount", "sh", "-c",
-             'mount --bind "$APT_HOME/debian_version" /etc/debian_version && exec "$0" run',
-             REPOSITORY / "scripts/setup"],
+             'mount --bind "$APT_HOME/debian_version" /etc/debian_version && exec "$0" "$1"',
+             REPOSITORY / "scripts/setup", purpose],
             env=os.environ | {"PATH": f"{self.home}/bin:{os.environ['PATH']}", "APT_HOME": str(self.home),
                               "APT_CONFIG": f"{self.home}/apt.conf", "DPKG_ADMINDIR": f"{self.home}/dpkg"},
             capture_output=True, text=True)
@@ -70,3 +82,12 @@ def test_on_debian_a_package_that_apt_lacks_is_an_error(tmp_path):
     result, calls = System(tmp_path, "13.1", ["cmake"]).set_up()
     assert result.returncode == 1 and calls == [["update"]]
     assert "libsqlitecpp-dev" in result.stderr and "main archive" in result.stderr
+
+
+def test_the_benchmarks_get_every_python_package_that_they_import(tmp_path):
+    """They share helpers with the tests, whose packages a machine that only measures lacks."""
+    imported = subprocess.check_output([sys.executable, "-c", BENCH_IMPORTS, REPOSITORY], text=True).lower().split()
+    assert "requests" in imported
+    result, _ = System(tmp_path, "13.1", []).set_up("bench")
+    installed = {*result.stderr.split(), "python3-urllib3"}  # a dependency of requests
+    assert {f"python3-{name}" for name in imported} <= installed
