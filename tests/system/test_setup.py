@@ -14,16 +14,21 @@ case $1 in
   *) exec /usr/bin/apt-get "$@" ;;
 esac
 """
-# Loads ./bench, and prints the modules of Debian's packages that the repository's own files import.
+# Loads ./bench, and prints the third-party modules that its files import, also inside functions.
 BENCH_IMPORTS = """
-import builtins, runpy, sys
-def traced(name, scope=None, *more, original=builtins.__import__, **options):
-    module = original(name, scope, *more, **options)
-    if (scope or {}).get("__file__", "").startswith(sys.argv[1]) and "dist-packages" in str(module):
-        print(name.split(".")[0])
-    return module
-builtins.__import__ = traced
-runpy.run_path(sys.argv[1] + "/benchmarks/measure/main.py")
+import ast, pathlib, runpy, sys
+main = sys.argv[1] + "/benchmarks/measure/main.py"
+runpy.run_path(main)
+files = {name: getattr(module, "__file__", None) or "" for name, module in sys.modules.items()} | {"main": main}
+own = {name: file for name, file in files.items() if file.startswith(sys.argv[1])}
+names = []
+for file in own.values():
+    for node in ast.walk(ast.parse(pathlib.Path(file).read_text())):
+        if isinstance(node, ast.Import):
+            names += [alias.name for alias in node.names]
+        elif isinstance(node, ast.ImportFrom):
+            names.append(node.module)
+print(*{name.split(".")[0] for name in names} - own.keys() - sys.stdlib_module_names)
 """
 
 
@@ -87,7 +92,7 @@ def test_on_debian_a_package_that_apt_lacks_is_an_error(tmp_path):
 def test_the_benchmarks_get_every_python_package_that_they_import(tmp_path):
     """They share helpers with the tests, whose packages a machine that only measures lacks."""
     imported = subprocess.check_output([sys.executable, "-c", BENCH_IMPORTS, REPOSITORY], text=True).lower().split()
-    assert "requests" in imported
+    assert {"requests", "libtorrent"} <= set(imported)
     result, _ = System(tmp_path, "13.1", []).set_up("bench")
     installed = {*result.stderr.split(), "python3-urllib3"}  # a dependency of requests
     assert {f"python3-{name}" for name in imported} <= installed
