@@ -17,11 +17,12 @@ def description(repository):
 
     commit = subprocess.run(["git", "-C", repository, "describe", "--always", "--dirty"], capture_output=True, text=True)
     version = subprocess.run([os.environ["KADENZA_BIN"], "--version"], capture_output=True, text=True)
+    kernel = platform.release().split("-")[0]  # the rest names the host's own build
     return {"program": version.stdout.strip().capitalize(),
             "date": time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()),
             "processor": f"{os.cpu_count()} × {first('/proc/cpuinfo', 'model name')}",
             "memory": f"{int(first('/proc/meminfo', 'MemTotal').split()[0]) / 1e6:.0f} GB",
-            "system": f"Linux {platform.release()}, Debian {Path('/etc/debian_version').read_text().strip()}",
+            "system": f"Linux {kernel}, Debian {Path('/etc/debian_version').read_text().strip()}",
             "load before": f"{os.getloadavg()[0]:.2f}",
             "commit": commit.stdout.strip()}
 

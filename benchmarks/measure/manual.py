@@ -32,7 +32,7 @@ MAIN_ROWS = (
 # The page has one figure for each quantity that a user notices, and few of its variants. ./bench prints them all.
 OMITTED_ROWS = {
     "import": "import of",
-    "audio": "64 KiB ranges|.*64 connections, TLS|.*1 connection, plain",
+    "audio": "64 KiB ranges|.*64 connections, TLS",
     "search": ".*(word|prefix|typo|no hit)",
     "peers": "search3, (two words|3-letter|no hit)|getAlbumList2, 500",
     "web": "player: (opened again|longest silence|.*playlist)",
