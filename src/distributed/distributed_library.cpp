@@ -242,10 +242,11 @@ Task<Result<std::unique_ptr<core::AudioStream>>> DistributedLibrary::open(core::
   if (remote || remote.error().code != Errc::kNotFound) co_return remote;
   if (local.error().code != Errc::kNotFound) co_return std::unexpected(std::move(local).error());
   if (known->audio == audio && replicator_->all_members_are_candidates()) {
-    co_return core::fail(Errc::kNotFound,
-                         core::message("song_lost",
-                                       "this song is lost: no node has a copy; upload it again. “kadenza "
-                                       "health” lists all lost songs"));
+    co_return core::fail(
+        Errc::kNotFound,
+        core::message("song_lost",
+                      "this song is lost: no node has a copy; upload it again with "
+                      "“kadenza upload --verify FILE”. “kadenza health” lists all lost songs"));
   }
   if (auto offline = remote_->offline_members_error()) co_return std::unexpected(std::move(*offline));
   co_return core::fail(

@@ -115,7 +115,8 @@ ExitCode run_health(const CommandLine& line, Console& console) {
     print_scrub(console, core::json_member(*health, "scrub"));
     print_song_set(console, health->at("lost"),
                    tr("Lost songs. If you still have their disk, mount it and restart its node. Otherwise "
-                      "upload them again, or remove them with “kadenza song remove ID”:"));
+                      "upload them again with “kadenza upload --verify FILE”, or remove them with "
+                      "“kadenza song remove ID”:"));
     print_song_set(console, health->at("unavailable"),
                    tr("Unavailable songs. The nodes marked ? or an offline library folder may have them:"));
     print_held_files(console, *health, "lost_files",

@@ -5,7 +5,7 @@ from cluster import Cluster
 from faults import flip_a_bit
 from fixtures import mp3
 from kadenza import wait_until
-from test_folder_backup import add, wait_backed_up
+from test_folder_backup import add, said, wait_backed_up
 from test_folders import write_album
 from test_playlist_covers import picture
 
@@ -71,3 +71,49 @@ def test_a_lost_cover_does_not_keep_its_song_from_being_copied(cluster, tmp_path
     wait_until(lambda: friend.holds(song), "the friend has the song", 90)
     owner.kill()
     wait_until(lambda: friend.audio(song["id"]).content == path.read_bytes(), "the friend plays it")
+
+
+def test_a_song_repaired_by_an_upload_keeps_the_cover_that_its_node_has(cluster, tmp_path):
+    owner = cluster.add()
+    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
+    (path.parent / "cover.jpg").write_bytes(COVER)
+    assert owner.cli("upload", tmp_path / "music").returncode == 0
+    (song,) = owner.json("/songs")["items"]
+    owner.stop()
+    flip_a_bit(owner.blobs()[song["audio_hash"]], 100)
+    owner.start()
+    assert owner.cli("get", song["id"], "-o", tmp_path / "corrupt.mp3").returncode != 0
+    wait_until(lambda: owner.json("/network")["repair"]["rotten"] == 1, "the node notices the corruption")
+    assert owner.cli("upload", "--verify", tmp_path / "music").returncode == 0
+    wait_until(lambda: owner.json("/network")["repair"]["healed"] == 1, "the song counts as repaired", 90)
+    assert owner.audio(song["id"]).content == path.read_bytes()
+    assert owner.blobs()[song["cover_hash"]].read_bytes() == COVER
+
+
+def test_the_advice_for_a_lost_song_brings_it_back(new_node, tmp_path):
+    """Without --verify, the command skips a file that it remembers having uploaded."""
+    owner = new_node("--scrub-every", "1s", standalone=True)
+    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
+    assert owner.cli("upload", path).returncode == 0
+    (song,) = owner.json("/songs")["items"]
+    flip_a_bit(owner.blobs()[song["audio_hash"]], 100)
+    wait_until(lambda: "Lost songs" in said(owner, "health"), "the song counts as lost")
+    assert "“kadenza upload --verify FILE”" in " ".join(said(owner, "health").split())
+    assert owner.cli("upload", "--verify", path).returncode == 0
+    wait_until(lambda: "Lost songs" not in said(owner, "health"), "the song is back")
+    assert owner.audio(song["id"]).content == path.read_bytes()
+
+
+def test_a_restore_that_wrote_nothing_does_not_advise_reading_its_target(cluster, tmp_path):
+    owner, friend = cluster.grow(2)
+    write_album(tmp_path / "music", "Tides", 900, tracks=1)
+    folder = add(owner, tmp_path / "music")
+    wait_backed_up(owner)
+    (song,) = owner.json("/songs")["items"]
+    friend.stop()
+    (tmp_path / "music").rename(tmp_path / "unmounted")
+    flip_a_bit(friend.blobs()[song["audio_hash"]], 100)
+    friend.start()
+    result = owner.cli("folder", "restore", folder, "--to", tmp_path / "restored", "--data", owner.data)
+    assert result.returncode != 0 and "0 restored" in result.stdout
+    assert "To read it" not in result.stdout

@@ -107,6 +107,8 @@ core::Task<Result<std::optional<core::Image>>> Puller::pull(const std::vector<ka
     KADENZA_CO_TRY_VOID(co_await audio(sources));
     auto image = co_await cover(sources);
     if (image || !is_lost(image.error())) co_return image;
+    auto own = co_await parts_.songs.cover_of(song.id);  // only the audio may be corrupt
+    if (own && core::sha256(own->bytes) == song.cover) co_return std::move(*own);
     auto embedded = co_await transfer::embedded_cover(*transfer_.file, song, parts_.clock);
     transfer_.writable = false;  // examining it has ended the writing
     if (embedded) co_return embedded;

@@ -255,6 +255,7 @@ class FolderRestore {
     if (options_.at && options_.to.empty() && core::json_number(report, "failed") > 0)
       out << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.")
           << '\n';
+    const bool is_empty = core::json_number(report, "restored") + core::json_number(report, "present") == 0;
     if (const auto* unfinished = report.as_object().if_contains("unfinished")) {
       out << printable(translated(core::message_in(*unfinished))) << '\n';
       if (!list_of(report, "renamed").empty())
@@ -273,7 +274,6 @@ class FolderRestore {
     } else if (!core::json_flag(folder_, "local")) {
       // Adding it would take the folder from its node, and make this copy its current state.
       const auto plan = ask_node(options_.data, "restore.plan", {{"folder", options_.folder}});
-      const bool is_empty = core::json_number(report, "restored") + core::json_number(report, "present") == 0;
       if (options_.at || is_empty || (plan && !core::json_flag(*plan, "lost"))) return;
       if (plan && is_friends_namesake(folder_, *plan)) return;
       const bool is_taken = is_lost_ && own_folder_at_target() != nullptr;
@@ -284,7 +284,7 @@ class FolderRestore {
                         text_of(folder_, "node"))
                   : trf("To read it in place on this node, run: {}", command))
           << '\n';
-    } else if (!options_.at && !is_configured()) {
+    } else if (!options_.at && !is_empty && !is_configured()) {
       out << trf("To read it instead of {}, run: {}", printable(root_),
                  folder_command_for(options_, "remove " + options_.folder) + " && " +
                      add_command_for(options_, report))

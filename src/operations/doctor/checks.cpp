@@ -328,8 +328,8 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
                       "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
                       "If their library folder was removed, or left the setting serve.folder, run “kadenza "
                       "folder add PATH”. If you still have their disk, mount it and restart its node. "
-                      "Otherwise upload "
-                      "them again, or remove them with “kadenza song remove”, or with "
+                      "Otherwise upload them again with “kadenza upload --verify FILE”, "
+                      "or remove them with “kadenza song remove”, or with "
                       "“kadenza folder prune” if you deleted their files.",
                       facts.health->lost.count),
         {ProblemKind::kFilesLost, "songs"});
@@ -425,8 +425,8 @@ void check_replication(const NodeFacts& facts, Check check) {
     Finding& corrupt = check.error(
         core::message("corrupt_songs_unrepaired",
                       "Corrupt songs on this node that are not repaired yet: {}. Check its disk. If "
-                      "no other node has them, upload them again, or remove them and "
-                      "delete them from the trash.",
+                      "no other node has them, upload them again with “kadenza upload --verify FILE”, "
+                      "or remove them and delete them from the trash.",
                       network.repair.rotten - network.repair.healed),
         {ProblemKind::kFilesDamaged, "stored", facts.audio_folder.string()});
     corrupt.remedy = kind_remedy(ProblemKind::kCopiesCorrupt);
