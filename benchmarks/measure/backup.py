@@ -194,5 +194,5 @@ def restore_rows(bench: Any) -> Iterator[Row]:
     name = f"restore of {songs:,} files of 10 MB from a friend"
     yield Row(name, "MB/s", [ours], peer=peer, target="≥ 0.7 × cp", reached=ours >= 0.7 * theirs)
     ours = speed(lambda: friend.cli("rescue", friend.data, "--to", target, timeout=BACKUP_SECONDS_MAX))
-    yield Row("rescue of those files from the friend's disk", "MB/s", [ours], peer=f"ratio to cp {ours / theirs:.2f}",
+    yield Row("rescue of a backup from the friend's disk", "MB/s", [ours], peer=f"ratio to cp {ours / theirs:.2f}",
               target="≥ 0.7 × cp", reached=ours >= 0.7 * theirs)

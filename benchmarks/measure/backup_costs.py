@@ -99,7 +99,7 @@ def traffic_rows(bench: Any) -> Iterator[Row]:
     name = f"first backup of {run.amount} with covers"
     yield at_most(f"{name}, time", "s", took, run.times["Syncthing"], beside(run.times))
     yield at_most(f"{name}, sent", "%", run.percent_sent_since(before), 102, beside(run.sent))
-    for shift, name in ((False, "retag and rename of all files"), (True, "the same with tags that shift the audio")):
+    for shift, name in ((False, "retag and rename of all files"), (True, "retag that shifts the audio")):
         before, stored = run.homes.sent_bytes(), disk_bytes(run.owner.data)
         run.owner.process.send_signal(signal.SIGSTOP)  # its watcher would give it a head start
         music_files.retag_and_rename(run.music, shift)

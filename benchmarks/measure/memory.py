@@ -82,6 +82,6 @@ def listener_rows(bench):
         report = load.finish(listeners)
     rate = report["mb_per_s"] * 1e6 / LISTENERS
     yield Row("memory with 1,000 slow listeners", "MB", [pss], peer=f"resident {number(rss)}", target="< 150 MB",
-              reached=pss < 150, note=f"each listener got {rate / 1000:.1f} KB/s")
+              reached=pss < 150, note=f"each listener got {rate / 1000:.1f} kB/s")
     yield Row("search beside 1,000 slow listeners", "ms", [], n=search["requests"], median=search["latency_us"]["p50"] / 1000,
               p99=search["latency_us"]["p99"] / 1000, target="p99 < 20 ms", reached=search["latency_us"]["p99"] < 20_000)

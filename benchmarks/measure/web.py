@@ -26,7 +26,7 @@ def rows(bench):
     samples = json.loads(ran.stdout)
     first, scripts = samples["firstView"], max(samples["scriptBytes"])
     beside = f"node with {bench.songs:,} songs"
-    yield Row("player: scripts of the first view, compressed", "KB", [scripts / 1000], target="< 70 KB", reached=scripts < SCRIPT_MAX)
+    yield Row("player: scripts of the first view, compressed", "kB", [scripts / 1000], target="< 70 kB", reached=scripts < SCRIPT_MAX)
     yield Row("player: one-time link opened, nothing cached, until the albums are drawn", "ms", first, peer=beside,
               target="< 1 s", reached=max(first) < FIRST_VIEW_MAX)
     yield Row("player: opened again, from its service worker", "ms", samples["secondView"], peer=beside)
