@@ -19,11 +19,23 @@ def cluster(new_node):
     made.close()
 
 
+def upload_with_cover_file(node, music):
+    (path,) = write_album(music, "Tides", 900, tracks=1)
+    (path.parent / "cover.jpg").write_bytes(COVER)
+    assert node.cli("upload", music).returncode == 0
+    (song,) = node.json("/songs")["items"]
+    return path, song
+
+
+def corrupt_while_stopped(node, file):
+    node.stop()
+    flip_a_bit(node.blobs()[file], 100)
+    node.start()
+
+
 def corrupt_and_invite(cluster, file):
     (owner,) = cluster.nodes
-    owner.stop()
-    flip_a_bit(owner.blobs()[file], 100)
-    owner.start()
+    corrupt_while_stopped(owner, file)
     return cluster.add()
 
 
@@ -49,10 +61,7 @@ def test_a_corrupt_cover_is_taken_from_the_tags_again(cluster):
 def test_a_new_replica_gets_the_cover_from_any_node_that_has_it(cluster, tmp_path):
     first = cluster.add("--replicas", 4)
     others = [first, *cluster.grow(3)[1:]]
-    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
-    (path.parent / "cover.jpg").write_bytes(COVER)
-    assert first.cli("upload", tmp_path / "music").returncode == 0
-    (song,) = first.json("/songs")["items"]
+    _, song = upload_with_cover_file(first, tmp_path / "music")
     wait_until(lambda: all(node.holds(song) for node in others), "the song is replicated", 90)
     for node in others[:2]:
         flip_a_bit(node.blobs()[song["cover_hash"]], 100)
@@ -63,10 +72,7 @@ def test_a_new_replica_gets_the_cover_from_any_node_that_has_it(cluster, tmp_pat
 
 def test_a_lost_cover_does_not_keep_its_song_from_being_copied(cluster, tmp_path):
     owner = cluster.add()
-    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
-    (path.parent / "cover.jpg").write_bytes(COVER)
-    assert owner.cli("upload", tmp_path / "music").returncode == 0
-    (song,) = owner.json("/songs")["items"]
+    path, song = upload_with_cover_file(owner, tmp_path / "music")
     friend = corrupt_and_invite(cluster, song["cover_hash"])
     wait_until(lambda: friend.holds(song), "the friend has the song", 90)
     owner.kill()
@@ -75,13 +81,8 @@ def test_a_lost_cover_does_not_keep_its_song_from_being_copied(cluster, tmp_path
 
 def test_a_song_repaired_by_an_upload_keeps_the_cover_that_its_node_has(cluster, tmp_path):
     owner = cluster.add()
-    (path,) = write_album(tmp_path / "music", "Tides", 900, tracks=1)
-    (path.parent / "cover.jpg").write_bytes(COVER)
-    assert owner.cli("upload", tmp_path / "music").returncode == 0
-    (song,) = owner.json("/songs")["items"]
-    owner.stop()
-    flip_a_bit(owner.blobs()[song["audio_hash"]], 100)
-    owner.start()
+    path, song = upload_with_cover_file(owner, tmp_path / "music")
+    corrupt_while_stopped(owner, song["audio_hash"])
     assert owner.cli("get", song["id"], "-o", tmp_path / "corrupt.mp3").returncode != 0
     wait_until(lambda: owner.json("/network")["repair"]["rotten"] == 1, "the node notices the corruption")
     assert owner.cli("upload", "--verify", tmp_path / "music").returncode == 0
@@ -110,10 +111,8 @@ def test_a_restore_that_wrote_nothing_does_not_advise_reading_its_target(cluster
     folder = add(owner, tmp_path / "music")
     wait_backed_up(owner)
     (song,) = owner.json("/songs")["items"]
-    friend.stop()
     (tmp_path / "music").rename(tmp_path / "unmounted")
-    flip_a_bit(friend.blobs()[song["audio_hash"]], 100)
-    friend.start()
+    corrupt_while_stopped(friend, song["audio_hash"])
     result = owner.cli("folder", "restore", folder, "--to", tmp_path / "restored", "--data", owner.data)
     assert result.returncode != 0 and "0 restored" in result.stdout
     assert "To read it" not in result.stdout
