@@ -21,6 +21,9 @@ namespace {
 
 constexpr auto kCustodyLook = std::chrono::seconds(1);
 constexpr std::uint64_t kBriefCopyBytes = 32 << 10;
+/// After so many failed errands, an offer is still retried but no longer answered with COMING. The caller
+/// takes that for progress, so one unreadable song would keep a change of R from ever ending.
+constexpr unsigned kFailuresMax = 3;
 
 Result<std::vector<core::NodeId>> nodes_from(const v1::KeepRequest& request) {
   if (request.instead_of_size() > static_cast<int>(Custody::kInsteadOfMax)) {
@@ -89,7 +92,10 @@ v1::Keeping Custody::answer(const HeldCopy& song, const core::NodeId& source, bo
   const bool brief = here || song.bytes <= kBriefCopyBytes;
   if (pending_.size() < (brief ? 2 : 1) * kPendingMax)
     pending_.try_emplace(song.version.id, Errand{song, source, false, brief, extra});
-  return v1::COMING;
+  const auto failed = failures_.find(song.version.id);
+  const bool is_stuck = failed != failures_.end() && failed->second.version == song.version.version &&
+                        failed->second.count >= kFailuresMax;
+  return is_stuck ? v1::NOT_A_HOLDER : v1::COMING;
 }
 
 bool Custody::holds_too_much() const {
@@ -150,12 +156,26 @@ core::Task<bool> Custody::run_errand() {
     const auto read = co_await verify_song(parts_.songs, parts_.pace, song);
     if (read) parts_.promises.verified(song.version);
     if (!read && parts_.on_unverified) parts_.on_unverified(song.version.id, source);
+    finish_errand(song.version, read.has_value());
   } else {
     co_await parts_.copy(source, song, errand->extra);
+    const auto copied = parts_.held.find(song.version.id);
+    finish_errand(song.version, copied && copied->version == song.version);
   }
-  const std::lock_guard lock(mutex_);
-  pending_.erase(song.version.id);
   co_return true;
+}
+
+void Custody::finish_errand(const RowVersion& song, bool succeeded) {
+  const std::lock_guard lock(mutex_);
+  pending_.erase(song.id);
+  if (succeeded) {
+    failures_.erase(song.id);
+    return;
+  }
+  if (failures_.size() >= kPendingMax && !failures_.contains(song.id)) failures_.erase(failures_.begin());
+  auto& failures = failures_[song.id];
+  if (failures.version != song.version) failures = {.version = song.version};
+  failures.count = std::min(failures.count + 1, kFailuresMax);
 }
 
 }  // namespace kadenza::distributed::repair

@@ -75,15 +75,22 @@ class Custody {
     bool brief = false;  ///< a verification or a small file, which must not wait for days of copying
     bool extra = false;
   };
+  /// Consecutive errands that neither copied nor verified this version.
+  struct Failures {
+    std::uint64_t version = 0;
+    unsigned count = 0;
+  };
   v1::Keeping answer(const HeldCopy& song, const core::NodeId& source, bool extra);
   bool holds_too_much() const;
   bool has_room_for(std::uint64_t bytes);
   std::optional<Errand> next_errand();
   core::Task<bool> run_errand();
+  void finish_errand(const RowVersion& song, bool succeeded);
 
   const Parts parts_;
   mutable std::mutex mutex_;  // guards all below
   std::map<core::SongId, Errand> pending_;
+  std::map<core::SongId, Failures> failures_;
   core::Instant no_room_until_{};
 };
 

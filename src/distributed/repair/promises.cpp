@@ -16,20 +16,9 @@ void Promises::verified(const RowVersion& song) {
   if (entries_.size() > forget_above_) forget_old();
 }
 
-void Promises::stored(const RowVersion& song) {
-  verified(song);
+void Promises::stored(const core::SongId& id) {
   const std::lock_guard lock(mutex_);
-  if (const auto found = entries_.find(song.id); found != entries_.end()) found->second.is_new = true;
-}
-
-void Promises::stored_hold(const RowVersion& hold, const core::SongId& song) {
-  const std::lock_guard lock(mutex_);
-  auto& entry = entries_[hold.id];
-  entry.version = hold.version;
-  entry.is_new = true;
-  if (const auto found = entries_.find(song);
-      found != entries_.end() && found->second.version == hold.version)
-    entry.verified = std::max(entry.verified, found->second.verified);
+  entries_[id].is_new = true;
   if (entries_.size() > forget_above_) forget_old();
 }
 
@@ -77,13 +66,14 @@ void Promises::settled(const core::SongId& id) {
   entries_.erase(id);
 }
 
-/// Verified too long ago to promise, and bound by nothing.
+/// Verified too long ago to promise, bound by nothing, and not needed to tell that it came after the start.
 void Promises::forget_old() {
   const auto now = clock_.now();
   std::erase_if(entries_, [&](const auto& named) {
     const auto& entry = named.second;
     const bool fresh = entry.verified && now - *entry.verified <= time_;
-    return !fresh && !entry.going && !(entry.bound_until && *entry.bound_until >= now);
+    const bool is_early = entry.is_new && now < started_ + time_;
+    return !fresh && !is_early && !entry.going && !(entry.bound_until && *entry.bound_until >= now);
   });
   forget_above_ = std::max<std::size_t>(10'000, 2 * entries_.size());
 }

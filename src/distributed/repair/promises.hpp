@@ -25,15 +25,13 @@ class Promises {
 
   core::Duration time() const noexcept { return time_; }
 
-  /// The copy on the disk is right now: it was read, or written and synced.
+  /// The copy was just read from the disk, and is intact.
   void verified(const RowVersion& song);
-  /// The same of a song that was not here before: it cannot have been promised before the restart.
-  void stored(const RowVersion& song);
   /// It is not, any more.
   void doubted(const core::SongId& id);
-  /// As stored(), for a hold. The store holds a displaced file without reading it, so the hold is verified
-  /// only as recently as `song` was with the same file.
-  void stored_hold(const RowVersion& hold, const core::SongId& song);
+  /// The copy was not here before, so it cannot have been promised before the restart. This verifies nothing:
+  /// a disk may lose what it has acknowledged, and a folder's file may change right after its scan.
+  void stored(const core::SongId& id);
 
   /// Binds from now on. False when the copy was neither verified within the time of a promise nor promised
   /// without a break since it was, or is being let go.

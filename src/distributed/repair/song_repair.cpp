@@ -112,11 +112,7 @@ void SongRepair::start() {
                             declined_.forget(song);
                             if (song.size >= kHurriedBytesMin && referenced_.is_reference(song.id))
                               occasions_.hurry();
-                            if (const auto hold = core::Hold::of(song)) {
-                              promises_.stored_hold(held_song(song).version, hold->song);
-                            } else {
-                              promises_.stored(held_song(song).version);
-                            }
+                            promises_.stored(song.id);
                             occasions_.note_write();
                           },
                       .rotten =

@@ -39,6 +39,12 @@ struct Grown : RepairWorld {
     auto& from = *nodes[(node + 1) % nodes.size()].process().peers;
     return wait(peers::call(from, to, std::move(request), engine.now() + 5s))->songs(0);
   }
+  /// The answer once the node has had time to read its copy.
+  v1::Keeping ask_twice(std::size_t node, const core::Song& song) {
+    ask(node, song);
+    engine.run_for(5s);
+    return ask(node, song);
+  }
   bool in_place(const std::vector<core::Song>& songs) const {
     return std::ranges::all_of(
         songs, [&](const core::Song& song) { return live_holders(song.id) == holders(song.id); });
@@ -117,9 +123,16 @@ TEST(HandOver, OnlyWhoIsAHolderByItsOwnViewPromises) {
   Grown world(5, 5);
   const auto song = world.put_some(1).front();
   for (std::size_t i = 0; i < 5; ++i) {
-    EXPECT_EQ(world.ask(i, song), world.holders(song.id).contains(i) ? v1::PROMISED : v1::NOT_A_HOLDER)
+    EXPECT_EQ(world.ask_twice(i, song), world.holders(song.id).contains(i) ? v1::PROMISED : v1::NOT_A_HOLDER)
         << "node " << i;
   }
+}
+
+TEST(HandOver, ACopyThatWasJustWrittenIsReadBeforeItsLease) {
+  Grown world(3, 3);
+  const auto song = world.put_some(1).front();
+  for (std::size_t i = 0; i < 3; ++i) world.nodes[i].disk.rot(song.id, 0);
+  EXPECT_NE(world.ask_twice(0, song), v1::PROMISED);
 }
 
 TEST(HandOver, ANewHoldOnAnOldFileIsVerifiedBeforeItsLease) {
@@ -136,7 +149,7 @@ TEST(HandOver, AHoldIsNotLeasedOnceItsSongIsFoundCorrupt) {
   Grown world(3, 3);
   const auto song = world.put_some(1).front();
   const auto hold = world.hold(song);
-  ASSERT_EQ(world.ask(0, hold), v1::PROMISED);
+  ASSERT_EQ(world.ask_twice(0, hold), v1::PROMISED);
   world.nodes[0].disk.rot(song.id, 0);
   ASSERT_FALSE(world.wait(world.nodes[0].process().store.verify(song.id, 0, 1)));
   EXPECT_EQ(world.ask(0, hold), v1::COMING);
@@ -145,7 +158,7 @@ TEST(HandOver, AHoldIsNotLeasedOnceItsSongIsFoundCorrupt) {
 TEST(HandOver, ARottenCopyIsNotPromisedButHealed) {
   Grown world(8, 5);
   const auto songs = world.put_some(20);
-  world.engine.run_for(kPromise + 1min);  // what was verified when it was stored does not count any more
+  world.engine.run_for(kPromise + 1min);  // earlier verifications do not count any more
   std::map<core::SongId, std::set<std::size_t>> before;
   for (const auto& song : songs) {
     before[song.id] = world.live_holders(song.id);
@@ -280,7 +293,7 @@ TEST_F(RepeatedOffer, ALeaseOfAFolderFileIsConfirmedBeforeACopyIsDropped) {
   auto& directory = *world.nodes[world.order(id).back()].process().directory;
   HandOver hand_over({directory, *this, promises, world.clock, world.settings});
   const std::vector<Offer> offers{{.song = {{id, 1}, 100}, .have = {}}};
-  promises.stored(offers.front().song.version);
+  promises.stored(offers.front().song.version.id);
   for (const auto later_answer : {v1::COMING, v1::PROMISED_IN_PLACE}) {
     special_answer = v1::PROMISED_IN_PLACE;
     world.wait(hand_over.offer(offers));

@@ -56,18 +56,11 @@ TEST_F(APromise, MayBeRenewedAsLongAsItBinds) {
   EXPECT_FALSE(promises.promise(song)) << "there was a break";
 }
 
-TEST_F(APromise, OfAHoldNeedsARecentVerificationOfItsFile) {
-  const RowVersion hold{{core::sha256("a hold").bytes}, song.version};
-  promises.stored(song);
-  clock.at += 1h + 1s;
-  promises.stored_hold(hold, song.id);
-  EXPECT_FALSE(promises.promise(hold));
-  promises.stored({song.id, 8});
-  promises.stored_hold(hold, song.id);
-  EXPECT_FALSE(promises.promise(hold)) << "the song has another file";
-  promises.stored(song);
-  promises.stored_hold(hold, song.id);
-  EXPECT_TRUE(promises.promise(hold));
+TEST_F(APromise, IsNotMadeOfACopyThatWasOnlyWritten) {
+  promises.stored(song.id);
+  EXPECT_FALSE(promises.promise(song));
+  promises.verified(song);
+  EXPECT_TRUE(promises.promise(song));
 }
 
 TEST_F(APromise, BindsForItsTime) {
@@ -110,10 +103,12 @@ TEST_F(APromise, OfTheTimeBeforeARestartIsKept) {
 }
 
 TEST_F(APromise, WasMadeByNobodyBeforeTheSongWasHere) {
-  promises.stored(song);
+  promises.stored(song.id);
+  for (int i = 0; i < 30'000; ++i) promises.stored({core::sha256(std::to_string(i)).bytes});
   EXPECT_TRUE(promises.let_go(song.id)) << "a surplus copy of an upload";
   promises.settled(song.id);
-  promises.stored(song);
+  promises.stored(song.id);
+  promises.verified(song);
   ASSERT_TRUE(promises.promise(song));
   EXPECT_FALSE(promises.let_go(song.id));
 }
