@@ -400,7 +400,9 @@ void Music::Parts::end_when_drained() {
     // Nobody takes its songs or renews its leases any more.
     if (!std::exchange(ended, true)) options.on_drained();
   } else if (!departure || !departure->done) {
-    drained.reset();
+    if (std::exchange(drained, std::nullopt) && departure)
+      core::log::warn(
+          "not shutting down yet: a node that took over songs is offline, or new data has arrived");
   } else if (!drained) {
     drained = clock.now();
     core::log::info("all {} songs of this node are stored on other nodes; shutting down", departure->songs);

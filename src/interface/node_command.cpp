@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/node_command.hpp"
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,6 +23,8 @@ namespace {
 
 namespace json = boost::json;
 
+constexpr auto kReportedPause = std::chrono::seconds(30);
+
 bool is_done(const json::value& answer) {
   return core::json_flag(answer, "done");
 }
@@ -33,6 +37,13 @@ bool is_stuck(const json::value& answer) {
          core::json_number(answer, "safe_songs") + homeless == core::json_number(answer, "songs");
 }
 
+std::string waiting_text(const json::value& answer) {
+  return trf(
+      "Still waiting for other nodes, which have confirmed {} of {} files. One may be slow or offline, or "
+      "unable to read its copy; see “kadenza health”.",
+      core::json_number(answer, "safe_songs"), core::json_number(answer, "songs"));
+}
+
 /// Begins, then asks the node how far it is, until it is done or stuck.
 core::Result<json::value> drain(const CommandLine& line, Console& console) {
   Progress progress(console, 0, 0);
@@ -42,12 +53,18 @@ core::Result<json::value> drain(const CommandLine& line, Console& console) {
   // What was safe when this command began says nothing of the speed.
   const auto safe_before = core::json_number(answer, "safe_bytes");
   auto shown = static_cast<std::int64_t>(safe_before);
+  std::optional<Progress::Clock::time_point> advanced =
+      Progress::Clock::now();  // none: the pause is reported
   while (!is_done(answer) && !is_stuck(answer)) {
     KADENZA_TRY(answer, ask_node(line.data_folder(), "drain.progress", {}));
     const auto safe = static_cast<std::int64_t>(core::json_number(answer, "safe_bytes"));
     progress.set_total(core::json_number(answer, "bytes") - safe_before);
     progress.moved(safe - shown);
-    shown = safe;
+    if (std::exchange(shown, safe) != safe) advanced = Progress::Clock::now();
+    if (advanced && Progress::Clock::now() - *advanced >= kReportedPause) {
+      advanced.reset();
+      if (!line.client.json) progress.say(waiting_text(answer));
+    }
   }
   return answer;
 }
