@@ -868,6 +868,15 @@ paths:
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Trash" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/trash/{id}:
+    get:
+      summary: One file in the trash, with `last_copy` verified (admins)
+      description: Another file with the same audio counts only if an online node reads all of it without error, within the request's timeout.
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The entry., content: { application/json: { schema: { $ref: "#/components/schemas/TrashEntry" } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/trash/{id}/restore:
     post:
       summary: List a removed song again, or make other audio an alternate of its song (admins)
@@ -2868,7 +2877,7 @@ components:
         modified_ns: { type: integer, description: The file's modification time. }
         foreign: { type: boolean, description: From another member's folder. Only that member's node can empty it. }
         forgotten_by_other: { type: boolean, description: From a folder of this node that another node has forgotten. It is emptied only with `force`. }
-        last_copy: { type: boolean, description: Nothing outside the trash has its bytes or audio. }
+        last_copy: { type: boolean, description: Nothing outside the trash has its bytes or audio. A list takes that from the catalogue and reads no copy. }
     Trash:
       type: object
       required: [items, next, partial]

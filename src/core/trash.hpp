@@ -57,6 +57,9 @@ class Trash {
   virtual Result<void> check_expiry() const = 0;
   /// Lists the entries in this node's catalogue, most recently received first.
   virtual Task<Result<Page<TrashEntry>>> list(Principal by, PageRequest page, Deadline deadline) = 0;
+  /// One entry. Unlike in list(), another file with its audio counts against `last_copy` only if an online
+  /// node reads all of that file without error by the deadline. kNotFound.
+  virtual Task<Result<TrashEntry>> inspect(SongId entry, Principal by, Deadline deadline) = 0;
   /// Lists a removed song again, and makes other audio an alternate of its song. A song that has expired
   /// returns with this audio. Returns the song. kNotFound; kUnavailable if no replica confirms its copy;
   /// kConflict for a folder's file, which only a command on a member's host can write.

@@ -86,6 +86,14 @@ TrashResponse get_trash(core::Trash& trash, Request& request, core::Deadline dea
   co_return json_response(std::move(json));
 }
 
+TrashResponse get_trash_entry(core::Trash& trash, Request& request, core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto id, id_argument<core::SongId>(request, "file in the trash"));
+  KADENZA_CO_TRY(const auto entry, co_await trash.inspect(id, *request.principal, deadline));
+  JsonWriter json;
+  write_trash_entry(json, entry);
+  co_return json_response(json.take());
+}
+
 TrashResponse post_trash_restore(core::Trash& trash, Request& request, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto id, id_argument<core::SongId>(request, "file in the trash"));
   KADENZA_CO_TRY(const auto song, co_await trash.restore(id, *request.principal, deadline));
@@ -167,6 +175,7 @@ std::vector<Route> trash_routes() {
   return {
       {verb::get, "/api/v1/trash", kAdmin, with_trash<get_trash>, {"limit", "cursor"}},
       {verb::post, "/api/v1/trash/empty", kAdmin, with_trash<post_trash_empty>, {}},
+      {verb::get, "/api/v1/trash/{id}", kAdmin, with_trash<get_trash_entry>, {}},
       {verb::post, "/api/v1/trash/{id}/restore", kAdmin, with_trash<post_trash_restore>, {}},
       {verb::get, "/api/v1/songs/{id}/alternates", kLogIn, with_trash<get_alternates>, {}},
       {verb::post,

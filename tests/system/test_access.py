@@ -287,6 +287,7 @@ ROUTES = {
     "POST /songs/{id}/alternates/{hash}/choose": (uploaders(200), lambda w, u: call(w.new_alternate())),
     "DELETE /songs/{id}/alternates/{hash}": (uploaders(204), lambda w, u: call(w.new_alternate())),
     "GET /trash": (admins(200), lambda w, u: w.new_removed_song() and call()),
+    "GET /trash/{id}": (admins(200), lambda w, u: call(w.new_removed_song()["id"])),
     "POST /trash/{id}/restore": (admins(200), lambda w, u: call(w.new_removed_song()["id"])),
     "POST /trash/empty": (admins(200), lambda w, u: call(json={"ids": [w.new_removed_song()["id"]]})),
     "PATCH /albums/{id}": (uploaders(200), lambda w, u: call(w.album, json={"year": 2001})),

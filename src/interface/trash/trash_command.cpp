@@ -242,6 +242,20 @@ boost::json::array freeing(const TrashRun& run, const boost::json::array& entrie
   return found;
 }
 
+/// The list's `last_copy` comes from the catalogue. Unless it is named, an overwritten file needs no check
+/// here, because the node verifies the newer version before it deletes one.
+TrashStep verify_last_copies(middleware::Client& client, boost::json::array& entries, bool named) {
+  for (auto& entry : entries) {
+    if (core::json_flag(entry, "last_copy", true) || (!named && text_of(entry, "cause") == "overwritten"))
+      continue;
+    auto target = "/api/v1/trash/" + core::percent_encoded(text_of(entry, "id"));
+    const auto verified = co_await client.call(boost::beast::http::verb::get, std::move(target));
+    if (!verified && verified.error().code == core::Errc::kNotFound) continue;  // gone, or an older node
+    entry.as_object()["last_copy"] = !verified || core::json_flag(*verified, "last_copy", true);
+  }
+  co_return core::Result<void>();
+}
+
 boost::json::value trash_preview(const boost::json::array& entries) {
   std::set<std::string> kept, of_songs;
   for (const auto& entry : entries) {
@@ -299,10 +313,18 @@ ExitCode run_trash_empty(const TrashRun& run) {
       entries.push_back(entry);
     }
   }
+  const auto verified =
+      run_client(run.line.client, middleware::TokenStore::of_user(),
+                 [&](middleware::Client& client) { return verify_last_copies(client, entries, named); });
+  if (!verified) return failed(run.console, verified.error(), run.json);
   if (run.options.dry_run) {
     const boost::json::value plan{{"dry_run", true},
+                                  {"skipped", emptied.skipped},
                                   {"preview", trash_preview(freeing(run, entries, emptied))}};
-    if (!run.json) print_preview(plan.at("preview"), run.console.out, true);
+    if (!run.json) {
+      print_preview(plan.at("preview"), run.console.out, true);
+      print_skipped(run.console, plan, run.trash.entries);
+    }
     run.console.out << (run.json ? boost::json::serialize(plan)
                                  : tr("This was a dry run. Nothing was changed."))
                     << '\n';

@@ -101,6 +101,10 @@ void print_emptied(Console& console, const boost::json::value& emptied, const bo
   console.out << trf("Deleted: {}.",
                      files_and_size(core::json_number(emptied, "files"), core::json_number(emptied, "bytes")))
               << '\n';
+  print_skipped(console, emptied, entries);
+}
+
+void print_skipped(Console& console, const boost::json::value& emptied, const boost::json::array& entries) {
   std::map<std::string, std::string> names;
   for (const auto& entry : entries) names[text_of(entry, "id")] = trash_entry_name(entry);
   std::map<std::string, std::vector<std::string>> by_reason;

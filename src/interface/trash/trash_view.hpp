@@ -22,7 +22,9 @@ std::map<std::string, const boost::json::value*> trash_files_of(const boost::jso
 /// A table with `id_length` characters of each id, and a line with the totals.
 void print_trash_entries(Console& console, const boost::json::array& entries, std::size_t id_length);
 void print_trash(Console& console, const boost::json::value& trash);
-/// The result of `trash empty`. `entries` supplies the names of the skipped files.
+/// The `skipped` of a result of `trash empty`, by reason. `entries` supplies the names of the files.
+void print_skipped(Console& console, const boost::json::value& emptied, const boost::json::array& entries);
+/// All of that result.
 void print_emptied(Console& console, const boost::json::value& emptied, const boost::json::array& entries);
 
 }  // namespace kadenza::interface

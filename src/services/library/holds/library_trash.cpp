@@ -14,6 +14,7 @@
 #include "services/library/holds/alternates.hpp"
 #include "services/library/holds/expiry.hpp"
 #include "services/library/holds/ownership.hpp"
+#include "services/library/whole_copy.hpp"
 
 namespace kadenza::services::library {
 
@@ -64,12 +65,26 @@ FolderNode node_of(const Editing& editing, const core::Release& release) {
   return relation_to(responsible_member(release, self, editing.replication.member_names()), self);
 }
 
+bool stays(const Song& row) {
+  return !row.missing && (!row.hidden() || core::is_active_hold(row));
+}
+
+/// Whether `other` keeps the audio of `row` outside the trash. With `verify_by`, a different file must be
+/// intact on an online node, in its store or in a library folder.
+Task<bool> keeps_audio_of(const Editing& editing, Song other, const Song& row,
+                          std::optional<core::Deadline> verify_by) {
+  if (other.id == row.id || !stays(other)) co_return false;
+  if (!verify_by || other.audio == row.audio) co_return true;
+  const bool is_here = co_await has_whole_copy(editing.songs, other, editing.clock, *verify_by);
+  if (is_here) co_return true;
+  other.source.reset();
+  co_return co_await editing.replication.is_backed_up(std::move(other), *verify_by);
+}
+
 /// Whether nothing outside the trash has the row's bytes or audio.
-Task<Result<bool>> is_last_copy(const Editing& editing, Song row, const RelatedRows& related) {
+Task<Result<bool>> is_last_copy(const Editing& editing, Song row, const RelatedRows& related,
+                                std::optional<core::Deadline> verify_by = std::nullopt) {
   constexpr int kRetagsMax = 16;
-  const auto stays = [](const Song& other) {
-    return !other.missing && (!other.hidden() || core::is_active_hold(other));
-  };
   auto release = core::release_of(row);
   for (int retags = 0; retags < kRetagsMax && release && release->successor &&
                        release->proof == core::Release::Proof::kSameAudio;
@@ -80,15 +95,24 @@ Task<Result<bool>> is_last_copy(const Editing& editing, Song row, const RelatedR
     } else {
       KADENZA_CO_TRY(next, co_await find_row(editing, *release->successor));
     }
-    if (next && stays(*next)) co_return false;
-    release = next ? core::release_of(*next) : std::nullopt;
+    if (!next) break;
+    const bool is_kept = co_await keeps_audio_of(editing, *next, row, verify_by);
+    if (is_kept) co_return false;
+    release = core::release_of(*next);
   }
   KADENZA_CO_TRY(auto others, co_await rows_with_audio(editing, row.audio));
   if (row.stream && std::ranges::none_of(others, stays)) {
     KADENZA_CO_TRY(others, co_await editing.rows.find(RowQuery::of(RowQuery::By::kStream, *row.stream)));
+    // A FLAC file's stream is identified by the MD5 in its header, which a damaged copy has too.
+    std::erase_if(others, [](const Song& other) {
+      return !properties_of(other) || other.properties.format == core::AudioFormat::kFlac;
+    });
   }
-  co_return std::ranges::none_of(others,
-                                 [&](const Song& other) { return other.id != row.id && stays(other); });
+  for (const Song& other : others) {
+    const bool is_kept = co_await keeps_audio_of(editing, other, row, verify_by);
+    if (is_kept) co_return false;
+  }
+  co_return true;
 }
 
 /// None for a row that is not in the trash, has no copy, or holds a file that its holder still has anyway.
@@ -266,6 +290,15 @@ Task<Result<core::Page<core::TrashEntry>>> LibraryTrash::list(core::Principal by
     }
     if (rows.size() < query.limit) co_return found;
   }
+}
+
+Task<Result<core::TrashEntry>> LibraryTrash::inspect(core::SongId id, core::Principal by,
+                                                     core::Deadline deadline) {
+  KADENZA_CO_TRY_VOID(check_admin(by));
+  KADENZA_CO_TRY(auto found, co_await find_trashed(*editing_, id));
+  const RelatedRows none;
+  KADENZA_CO_TRY(found.entry.last_copy, co_await is_last_copy(*editing_, found.row, none, deadline));
+  co_return std::move(found.entry);
 }
 
 Task<Result<Song>> LibraryTrash::restore(core::SongId id, core::Principal by, core::Deadline deadline) {

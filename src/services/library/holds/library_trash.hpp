@@ -21,6 +21,8 @@ class LibraryTrash final : public core::Trash {
   core::Result<void> check_expiry() const override { return editing_->songs.check_expiry(); }
   core::Task<core::Result<core::Page<core::TrashEntry>>> list(core::Principal by, core::PageRequest page,
                                                               core::Deadline deadline) override;
+  core::Task<core::Result<core::TrashEntry>> inspect(core::SongId id, core::Principal by,
+                                                     core::Deadline deadline) override;
   core::Task<core::Result<core::Song>> restore(core::SongId id, core::Principal by,
                                                core::Deadline deadline) override;
   core::Task<core::Result<Emptied>> empty(std::vector<core::SongId> ids, core::Principal by,
