@@ -85,7 +85,7 @@ class MemberProcess {
   distributed::Member& member() { return member_; }
   distributed::search::ClusterSearch& search() { return search_; }
   const MemoryShardIndex& shard_index() const { return shard_index_; }
-  /// If its disk mounts a folder. Its backup() is not simulated.
+  /// If its disk mounts a folder. Its backup() and release_duplicates() are not simulated.
   services::library::ReferencedSongs& referenced_songs() { return *referenced_songs_; }
   Enrolled& enrolled() { return enrolled_; }
   services::accounts::PasswordAccounts& accounts() { return accounts_; }

@@ -158,6 +158,12 @@ void print_scan_result(Console& console, const boost::json::value& folder) {
     console.out << trf("Still being written, and read when finished: {}", count("unsettled")) << '\n';
   if (count("released_bytes") > 0)
     console.out << trf("Released {} of duplicate copies.", size_at(folder, "/scan/released_bytes")) << '\n';
+  if (count("copies_kept") > 0)
+    console.out
+        << trf("Stored copies that were kept: {}. They are still needed here, or no other online node "
+               "has an intact copy.",
+               count("copies_kept"))
+        << '\n';
 }
 
 void print_folder_status(Console& console, const boost::json::value& folder) {

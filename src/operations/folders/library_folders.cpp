@@ -466,14 +466,21 @@ boost::json::object LibraryFolders::folder_json(const folders::Folder& folder, s
                            {"completed", now.completed}};
   json["exclude"] = boost::json::array(now.settings.exclude.begin(), now.settings.exclude.end());
   json["warnings"] = messages_json(now.warnings);
-  json["scan"] =
-      boost::json::object{{"files", counts.files},         {"files_done", counts.files_done},
-                          {"bytes", counts.bytes},         {"bytes_done", counts.bytes_done},
-                          {"added", counts.added},         {"existing", counts.existing},
-                          {"updated", counts.updated},     {"moved", counts.moved},
-                          {"deleted", counts.deleted},     {"refused", counts.refused},
-                          {"suspect", counts.suspect},     {"changed", counts.changed},
-                          {"unsettled", counts.unsettled}, {"released_bytes", counts.released_bytes}};
+  json["scan"] = boost::json::object{{"files", counts.files},
+                                     {"files_done", counts.files_done},
+                                     {"bytes", counts.bytes},
+                                     {"bytes_done", counts.bytes_done},
+                                     {"added", counts.added},
+                                     {"existing", counts.existing},
+                                     {"updated", counts.updated},
+                                     {"moved", counts.moved},
+                                     {"deleted", counts.deleted},
+                                     {"refused", counts.refused},
+                                     {"suspect", counts.suspect},
+                                     {"changed", counts.changed},
+                                     {"unsettled", counts.unsettled},
+                                     {"released_bytes", counts.released_bytes},
+                                     {"copies_kept", counts.copies_kept}};
   if (now.problem) json["problem"] = core::with_message({}, *now.problem);
   if (now.last_scan) json["last_scan_ms"] = now.last_scan->time_since_epoch().count();
   return json;

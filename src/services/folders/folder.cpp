@@ -311,8 +311,9 @@ std::vector<library::FileSong> Folder::present_songs() {
 
 Task<Result<void>> Folder::release_copies() {
   KADENZA_CO_TRY_VOID(co_await state_.list.load());
-  KADENZA_CO_TRY(const auto released,
-                 co_await context_.referenced_songs.release_duplicates(present_songs(), false));
+  KADENZA_CO_TRY(const auto released, co_await context_.referenced_songs.release_duplicates(
+                                          present_songs(), state_.settings.owner, false));
+  state_.counts.copies_kept = released.kept;
   state_.counts.released_bytes = released.bytes;
   co_return Result<void>();
 }

@@ -26,7 +26,7 @@ namespace kadenza::services::folders {
 struct ScanCounts {
   std::uint64_t files = 0, files_done = 0, bytes = 0, bytes_done = 0;  ///< of new and changed audio files
   std::uint64_t added = 0, existing = 0, updated = 0, moved = 0, deleted = 0, refused = 0, unsettled = 0;
-  std::uint64_t released_bytes = 0, suspect = 0, changed = 0;
+  std::uint64_t released_bytes = 0, copies_kept = 0, suspect = 0, changed = 0;
 };
 
 /// The key of a song whose path now holds another song. It is not a valid path, but keeps the entry in the

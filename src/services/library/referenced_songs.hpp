@@ -90,7 +90,7 @@ struct Backup {
 };
 
 struct Released {
-  std::uint64_t songs = 0;
+  std::set<core::Digest> files;
   std::uint64_t bytes = 0;
   std::uint64_t kept = 0;  ///< duplicates that are still needed
 };
@@ -163,9 +163,11 @@ class ReferencedSongs {
   virtual core::Task<bool> verify_backup(std::string folder, FileSong file, core::Deadline deadline) = 0;
 
   /// Deletes this node's stored copies of songs that it also has in a folder, after verifying each file.
-  /// With `dry_run` it only counts them.
+  /// A folder's file may be deleted at any time, so another node must verify a stored copy too. If no other
+  /// node stores songs, only those of `owner`, a core::owner_key(), are released. With `dry_run` it reads no
+  /// file, and only lists them.
   virtual core::Task<core::Result<Released>> release_duplicates(std::vector<FileSong> songs,
-                                                                bool dry_run) = 0;
+                                                                std::string owner, bool dry_run) = 0;
 };
 
 }  // namespace kadenza::services::library

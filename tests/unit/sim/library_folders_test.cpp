@@ -74,6 +74,18 @@ class FolderCluster : public ::testing::Test {
   bool plays(std::size_t index, const core::Song& song) {
     return await(folders_->play(*host(index).running(), song));
   }
+  core::Task<std::vector<services::library::NodeInventory>> inventories() {
+    std::vector<services::library::NodeInventory> all;
+    for (auto& one : world_->hosts()) {
+      auto& listed = all.emplace_back();
+      listed.node.id = one.running()->member().replicator()->self();
+      listed.node.counted = true;
+      for (const auto& id : one.disk.ids())
+        listed.copies.push_back(services::library::copy_fingerprint(one.disk.record(id)->song));
+      std::ranges::sort(listed.copies);
+    }
+    co_return all;
+  }
   std::size_t stored_on(std::size_t index) {
     return static_cast<std::size_t>(
         std::ranges::count_if(host(index).disk.ids(), [&](const core::SongId& id) {
@@ -184,10 +196,12 @@ TEST_F(FolderCluster, AnOfflineFolderIsReplacedOnlyAfterTheGracePeriod) {
 
   std::vector<services::library::FileSong> files;
   for (const auto& song : songs()) files.push_back({song.id, song.audio});
-  auto& referenced_songs = host(0).running()->referenced_songs();
-  EXPECT_EQ(await(referenced_songs.release_duplicates(files, false))->kept, 3U);
+  const auto replicator = host(0).running()->member().replicator();
+  const auto referenced_songs = services::library::make_referenced_songs(replicator->editing(), replicator,
+                                                                         [this] { return inventories(); });
+  EXPECT_EQ(await(referenced_songs->release_duplicates(files, "", false))->kept, 3U);
   folder_->offline = false;
-  EXPECT_EQ(await(referenced_songs.release_duplicates(files, false))->songs, 3U);
+  EXPECT_EQ(await(referenced_songs->release_duplicates(files, "", false))->files.size(), 3U);
   world_->run_for(3min);
   EXPECT_EQ(stored_on(0), 0U);
 }

@@ -105,14 +105,14 @@ core::Task<core::Result<core::LossPreview>> preview_spare_copies(FolderState& fo
     if (const auto held = held_file(file); held && !file.deleted && !file.songs.empty())
       present.try_emplace(held->audio, path, *held);
   }
+  std::vector<library::FileSong> files;
+  files.reserve(present.size());
+  for (const auto& entry : present) files.push_back(entry.second.second);
+  KADENZA_CO_TRY(const auto released, co_await folder.context.referenced_songs.release_duplicates(
+                                          std::move(files), folder.settings.owner, true));
   core::LossPreview preview;
-  for (const auto& entry : present) {
-    std::vector one{entry.second.second};
-    KADENZA_CO_TRY(const auto released,
-                   co_await folder.context.referenced_songs.release_duplicates(std::move(one), true));
-    if (released.songs > 0)
-      add_to_preview(preview, core::Loss::kNone, entry.second.first, entry.second.second);
-  }
+  for (const core::Digest& file : released.files)
+    add_to_preview(preview, core::Loss::kNone, present.at(file).first, present.at(file).second);
   co_return preview;
 }
 

@@ -94,7 +94,7 @@ Task<Result<void>> adopt_restored_files(FolderState& folder, std::vector<std::st
   for (std::size_t i = 0; i < adopted.size(); ++i) {
     if (backup.files[i].stored_here && backup.files[i].copies > 0) spare.push_back(adopted[i]);
   }
-  KADENZA_CO_TRY_VOID(co_await songs.release_duplicates(std::move(spare), false));
+  KADENZA_CO_TRY_VOID(co_await songs.release_duplicates(std::move(spare), folder.settings.owner, false));
   co_return Result<void>();
 }
 

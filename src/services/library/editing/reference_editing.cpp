@@ -35,6 +35,8 @@ using core::UploadOutcome;
 constexpr std::size_t kBackupRowsAtOnce = 500;
 constexpr std::size_t kAudioLocks = 256;
 constexpr auto kAudioLockTimeout = std::chrono::minutes(10);
+/// Enough for a slow disk to read the largest file.
+constexpr auto kVerifyTimeout = std::chrono::minutes(10);
 
 /// Lets an upload's logic run without other nodes: it stores here alone, and waits for no quorum.
 class WithoutQuorum final : public Replication {
@@ -393,16 +395,24 @@ class FolderSongs final : public ReferencedSongs {
     co_return co_await node_->replicas().is_backed_up(std::move(hold), deadline);
   }
 
-  Task<Result<Released>> release_duplicates(std::vector<FileSong> songs, bool dry_run) override {
+  Task<Result<Released>> release_duplicates(std::vector<FileSong> songs, std::string owner,
+                                            bool dry_run) override {
+    std::vector<NodeInventory> others;
+    if (const auto* cluster = node_->cluster(); cluster != nullptr && !songs.empty()) {
+      others = co_await list_nodes_();
+      std::erase_if(others, [self = cluster->self()](const NodeInventory& other) {
+        return other.node.id == self || !other.node.stores;
+      });
+    }
     Released released;
     std::set<core::Digest> seen;
     for (const auto& song : songs) {
       if (!is_referenced(song.audio)) continue;
       KADENZA_CO_TRY(const bool stored, co_await is_stored_here(node_->editing(), song.audio));
       if (!stored || !seen.insert(song.audio).second) continue;
-      const auto bytes = co_await release_copy(song, dry_run);
+      const auto bytes = co_await release_copy(song, owner, others, dry_run);
       if (bytes) {
-        ++released.songs;
+        released.files.insert(song.audio);
         released.bytes += *bytes;
       } else {
         ++released.kept;
@@ -460,7 +470,9 @@ class FolderSongs final : public ReferencedSongs {
   }
 
   /// The number of copies stays the same: the reference is verified, and counts once this node is the source.
-  Task<Result<std::uint64_t>> release_copy(FileSong song, bool dry_run) {
+  /// `others` are the other storing nodes.
+  Task<Result<std::uint64_t>> release_copy(FileSong song, const std::string& owner,
+                                           const std::vector<NodeInventory>& others, bool dry_run) {
     const auto& editing = node_->editing();
     const auto* cluster = node_->cluster();
     KADENZA_CO_TRY(auto rows, co_await rows_with_audio(editing, song.audio));
@@ -472,12 +484,23 @@ class FolderSongs final : public ReferencedSongs {
     const auto needs_stored_file = [cluster](const Song& row) {
       return row.hidden() ? !core::is_expired(row) : cluster != nullptr && !cluster->may_be_source(row);
     };
-    if (std::ranges::find(rows, song.id, &Song::id) == rows.end() ||
-        std::ranges::any_of(rows, needs_stored_file) ||
+    const auto listed = std::ranges::find(rows, song.id, &Song::id);
+    if (listed == rows.end() || std::ranges::any_of(rows, needs_stored_file) ||
         references().state(song.audio) != ReferenceState::kAvailable)
       co_return core::fail(Errc::kConflict, "the file in the library folder would not count as a copy");
+    const auto is_anothers = [&owner](const Song& row) { return !row.hidden() && row.owner != owner; };
+    if (others.empty() ? std::ranges::any_of(rows, is_anothers)
+                       : count_copies(*listed, others).stored.empty())
+      co_return core::fail(Errc::kConflict, "no other online node stores it");
     if (dry_run) co_return rows.front().size;
     KADENZA_CO_TRY_VOID(co_await references().verify(song.id));
+    if (!others.empty()) {
+      Song row = *listed;
+      row.source = cluster->self();  // the copy in this node's store must not count
+      const bool is_intact =
+          co_await node_->replicas().is_backed_up(std::move(row), editing.clock.now() + kVerifyTimeout);
+      if (!is_intact) co_return core::fail(Errc::kConflict, "no other node has verified its copy");
+    }
     for (auto& row : rows) {
       if (cluster == nullptr || row.source == cluster->self()) continue;
       row = core::with_source(row, cluster->self());

@@ -199,19 +199,19 @@ TEST_F(ReferencedSongsTest, ADuplicateIsReleasedOnlyForAWholeIndependentFile) {
   EXPECT_EQ(add("a.wav", tone_).id, song.id);
   const std::vector<FileSong> files{{song.id, song.audio}};
   EXPECT_TRUE(await(songs().backup(files))->songs.at(0).stored_here);
-  EXPECT_EQ(await(songs().release_duplicates(files, true))->bytes, song.size);
+  EXPECT_EQ(await(songs().release_duplicates(files, "ana", true))->bytes, song.size);
 
   fs::remove(music_ / "a.wav");
   const auto name = song.audio.text();
   fs::create_symlink(folder_.path() / "blobs" / "objects" / name.substr(0, 2) / name, music_ / "a.wav");
-  EXPECT_EQ(await(songs().release_duplicates(files, false))->kept, 1U);
+  EXPECT_EQ(await(songs().release_duplicates(files, "ana", false))->kept, 1U);
   fs::remove(music_ / "a.wav");
   write("a.wav", changed());
-  EXPECT_EQ(await(songs().release_duplicates(files, false))->kept, 1U);
+  EXPECT_EQ(await(songs().release_duplicates(files, "ana", false))->kept, 1U);
   EXPECT_EQ(play(song), tone_);
 
   write("a.wav", tone_);
-  EXPECT_EQ(await(songs().release_duplicates(files, false))->bytes, song.size);
+  EXPECT_EQ(await(songs().release_duplicates(files, "ana", false))->bytes, song.size);
   EXPECT_FALSE(await(songs().backup(files))->songs.at(0).stored_here);
   EXPECT_EQ(play(song), tone_);
 }
