@@ -69,15 +69,21 @@ core::Result<bool> rescue_file(const RescuePlan& plan, const RestoredFile& plann
                       tr("A different file has this name. Give an empty folder with --to."));
   core::Result<void> written =
       core::fail(core::Errc::kNotFound, tr("These disks lack it. Another node's disk may have it."));
-  if (const auto earlier = plan.earlier.find(planned.path); earlier != plan.earlier.end())
-    written =
-        core::fail(core::Errc::kNotFound, trf("These disks lack this version, but another one goes to {}.",
-                                              valid_utf8(names(earlier->second))));
   if (file.size == 0) written = target.write(file, {});
   for (auto [copy, end] = plan.copies.equal_range(file.hash); copy != end && !written; ++copy)
     written = copy_stored_file(copy->second, file, target);
-  KADENZA_TRY_VOID(std::move(written));
-  return true;
+  if (written) return true;
+  const auto code = written.error().code;
+  const auto earlier = plan.earlier.find(planned.path);
+  if (earlier == plan.earlier.end() || (code != core::Errc::kNotFound && code != core::Errc::kCorrupted))
+    return std::unexpected(written.error());
+  if (earlier->second.empty())
+    return core::fail(code, tr("These disks have no intact copy of this version. To write the earlier ones, "
+                               "add --all-versions."));
+  const auto place = valid_utf8(names(earlier->second));
+  return core::fail(code, code == core::Errc::kNotFound
+                              ? trf("These disks lack this version, but another one goes to {}.", place)
+                              : trf("This version is corrupt, but another one goes to {}.", place));
 }
 
 class Rescue {

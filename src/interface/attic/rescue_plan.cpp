@@ -260,15 +260,19 @@ class RescuePlanner {
       if (places.contains(version.hash)) by_audio.emplace(version.content_key(), places.at(version.hash));
     }
     for (const auto& [path, versions] : paths) {
-      if (!versions.front().is_current_at(time()) || has_copy(versions.front())) continue;
-      const auto same_audio = by_audio.find(versions.front().content_key());
-      const auto same_path =
-          std::ranges::find_if(versions, [&](const auto& one) { return places.contains(one.hash); });
+      const auto& current = versions.front();
+      if (!current.is_current_at(time())) continue;
+      const auto is_stored = [&](const auto& one) { return one.hash != current.hash && has_copy(one); };
+      const auto same_audio = by_audio.find(current.content_key());
+      const auto same_path = std::ranges::find_if(
+          versions, [&](const auto& one) { return is_stored(one) && places.contains(one.hash); });
       const auto place = std::filesystem::path(name) / path;
       if (same_path != versions.end()) {
         plan_.earlier[place] = places.at(same_path->hash);
-      } else if (same_audio != by_audio.end()) {
+      } else if (same_audio != by_audio.end() && !has_copy(current)) {
         plan_.earlier[place] = same_audio->second;
+      } else if (std::ranges::any_of(versions, is_stored)) {
+        plan_.earlier[place] = "";
       }
     }
   }

@@ -26,7 +26,8 @@ struct RescuePlan {
   std::vector<std::filesystem::path> roots;         ///< the audio folders on the disks
   std::multimap<core::Digest, std::string> copies;  ///< the files on the disks
   std::vector<RestoredFile> files;                  ///< to write; a folder's current ones may have no copy
-  std::map<std::string, std::string> earlier;  ///< of those without a copy: where an earlier version goes
+  /// Where an earlier version of a file goes. Empty if the disks have one that is left out.
+  std::map<std::string, std::string> earlier;
   std::map<std::string, core::WallTime> complete_since;  ///< of the folders that may lack files of the date
   std::vector<rules::journal::AtticLock> locks;          ///< so that a running node evicts none of `copies`
   std::uint64_t versions_left = 0;  ///< overwritten ones whose audio or bytes are in none of `files`

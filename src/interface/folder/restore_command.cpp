@@ -242,6 +242,11 @@ class FileRestore {
       done = core::fail(core::Errc::kNotFound, tr("Only another rip of this song is stored, or this file "
                                                   "with other tags. --other-rips writes that one."));
     }
+    if (!done && done.error().code == core::Errc::kCorrupted)
+      done =
+          core::fail(core::Errc::kCorrupted,
+                     tr("Its backup is corrupt. An earlier version may be intact: see “kadenza trash list”, "
+                        "or restore an earlier date with --at."));
     if (!done && done.error().code == core::Errc::kConflict && !core::json_flag(entry, "deleted"))
       ++conflicts_;
     if (!done) return note_problem(item, done.error());
