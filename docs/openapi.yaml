@@ -2317,6 +2317,7 @@ components:
       required: [local, waiting, sources]
       properties:
         local: { type: boolean, description: "This node stores the song, or reads it from its library folder." }
+        corrupt: { type: boolean, description: "Within the last 30 s, a read of the song failed because every copy is corrupt." }
         waiting: { type: boolean, description: "Other nodes deliver the song more slowly than it plays, and its readers here have to wait for them." }
         sources:
           type: array

@@ -20,6 +20,7 @@ struct SongSource {
 struct SongSources {
   bool local = false;
   bool waiting = false;             ///< the sources deliver more slowly than the song plays
+  bool corrupt = false;             ///< a read has just failed because every copy is corrupt
   std::vector<SongSource> sources;  ///< the fastest first
 };
 

@@ -194,7 +194,7 @@ core::Task<Transport::ErrorCode> Connection::send(const Response& response, bool
   if (parser_->get().method() != http::verb::head && has_body(response.status)) {
     if (const auto* stream = std::get_if<StreamBody>(&response.body)) {
       if (stream->length == kUnknownLength) return send_until_end(*stream->stream);
-      outgoing.file = stream->stream->file();
+      if (stream->first.empty()) outgoing.file = stream->stream->file();
       if (!outgoing.file) return send_pieces(*stream);
     } else {
       outgoing.body = response.text();
@@ -206,13 +206,18 @@ core::Task<Transport::ErrorCode> Connection::send(const Response& response, bool
 core::Task<Transport::ErrorCode> Connection::send_pieces(const StreamBody& body) {
   std::string_view head = head_;
   std::vector<std::uint8_t> piece(std::min<std::uint64_t>(body.length, kStreamBytes));
+  std::span<const std::uint8_t> bytes = body.first;
   for (std::uint64_t left = body.length; left > 0;) {
     const auto deadline = environment_.clock.now() + environment_.options.timeouts.call;
-    const std::span<std::uint8_t> out(piece.data(), std::min<std::uint64_t>(left, piece.size()));
-    const auto got = co_await body.stream->read(out, deadline);
-    if (!got || *got == 0) co_return asio::error::eof;  // the promised length cannot be kept
-    left -= *got;
-    const Outgoing outgoing{head, {reinterpret_cast<const char*>(piece.data()), *got}, {}};
+    if (bytes.empty()) {
+      const std::span<std::uint8_t> out(piece.data(), std::min<std::uint64_t>(left, piece.size()));
+      const auto got = co_await body.stream->read(out, deadline);
+      if (!got || *got == 0) co_return asio::error::eof;  // the promised length cannot be kept
+      bytes = out.first(*got);
+    }
+    left -= bytes.size();
+    const Outgoing outgoing{head, {reinterpret_cast<const char*>(bytes.data()), bytes.size()}, {}};
+    bytes = {};
     head = {};
     const auto error = co_await transport_.send(outgoing, environment_.options.timeouts.write, sent_bytes_);
     if (error) co_return error;

@@ -266,6 +266,7 @@ std::string to_json(const core::SongSources& song) {
   json.begin_object()
       .member("local", song.local)
       .member("waiting", song.waiting)
+      .member("corrupt", song.corrupt)
       .key("sources")
       .begin_array();
   for (const auto& source : song.sources) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include <boost/beast/http/status.hpp>
 
@@ -24,6 +25,7 @@ inline constexpr std::uint64_t kUnknownLength = std::numeric_limits<std::uint64_
 struct StreamBody {
   std::unique_ptr<core::AudioStream> stream;  ///< null for HEAD
   std::uint64_t length = 0;
+  std::vector<std::uint8_t> first = {};  ///< already read from `stream`; counts towards `length`
 };
 
 /// For answers that are no pages: browsers shall run and embed nothing of them.

@@ -148,7 +148,17 @@ core::Task<Response> get_audio(Environment& environment, Request& request) {
   if (!range) co_return std::move(response);
   auto stream = co_await environment.library.open(*id, song->audio, *range, request.deadline);
   if (!stream) co_return problem(stream.error());
-  response.body = StreamBody{std::move(*stream), range->length};
+  StreamBody body{std::move(*stream), range->length};
+  if (!body.stream->file()) {
+    // Once the head is sent, an error can only break the connection and names no cause.
+    constexpr std::uint64_t kFirstBytes = 4096;
+    body.first.resize(std::min(range->length, kFirstBytes));
+    const core::Deadline deadline = environment.clock.now() + environment.options.timeouts.call;
+    const auto got = co_await body.stream->read(body.first, deadline);
+    if (!got) co_return problem(got.error());
+    body.first.resize(*got);
+  }
+  response.body = std::move(body);
   co_return std::move(response);
 }
 

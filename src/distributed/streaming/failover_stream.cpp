@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/log.hpp"
+#include "distributed/streaming/source_set.hpp"
 
 namespace kadenza::distributed::streaming {
 
@@ -20,8 +21,15 @@ core::Task<core::Result<std::size_t>> FailoverStream::read(std::span<std::uint8_
   if (ours && others_) {
     core::log::error("song {} cannot be read locally at byte {} ({}); failing over to another replica",
                      id_.text(), left_.offset, got.error().detail);
-    auto remote = co_await std::exchange(others_, nullptr)->open(id_, audio_, left_, deadline);
-    if (!remote) co_return got;
+    const auto others = std::exchange(others_, nullptr);
+    auto remote = co_await others->open(id_, audio_, left_, deadline);
+    if (!remote && got.error().code != core::Errc::kCorrupted) co_return got;
+    // A node that has not answered may have an intact copy.
+    if (!remote && remote.error().code != core::Errc::kNotFound) co_return std::unexpected(remote.error());
+    if (!remote) {
+      others->note_corrupt(id_);
+      co_return std::unexpected(corrupt_everywhere_error());
+    }
     current_ = std::move(*remote);
     got = co_await current_->read(out, deadline);
   }

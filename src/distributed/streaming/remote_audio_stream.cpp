@@ -38,6 +38,7 @@ core::Task<core::Result<Chunk>> RemoteAudioStream::next_chunk(core::Deadline dea
   if (core::planted(core::PlantedBug::kEndlessFetch)) deadline = core::Deadline::max();
   while (true) {
     auto chunk = co_await downloader.wait(cursor_, std::min(deadline, clock.now() + kLookupInterval));
+    if (!chunk && chunk.error().code == core::Errc::kCorrupted) songs_->note_corrupt(id_);
     if (!chunk) co_return std::unexpected(std::move(chunk).error());
     if (*chunk) co_return std::move(**chunk);
     if (clock.now() >= deadline) co_return std::unexpected(downloader.last_error(*cursor_));

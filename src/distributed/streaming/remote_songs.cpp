@@ -191,7 +191,9 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> RemoteSongs::open(core::S
   // Once the stream is open, an error can only break the connection and names no cause.
   if (const auto chunk = cached ? first_uncached(*cached, range) : range.offset / core::kChunkBytes) {
     Request request{id, audio, first.record, *chunk, deadline};
-    KADENZA_CO_TRY(first, co_await fetch_first(std::move(request)));
+    auto fetched = co_await fetch_first(std::move(request));
+    if (!fetched && fetched.error().code == Errc::kCorrupted) note_corrupt(id);
+    KADENZA_CO_TRY(first, std::move(fetched));
   }
   const auto size = first.record->song.size;
   if (range.offset > size || range.length > size - range.offset) {
@@ -263,8 +265,16 @@ core::Task<std::optional<core::Song>> RemoteSongs::row_of(core::SongId id) {
   co_return std::move(rows->front());
 }
 
+void RemoteSongs::note_corrupt(const core::SongId& id) {
+  found_corrupt_.put(id, parts_.clock.now());
+}
+
 core::SongSources RemoteSongs::sources_of(const core::SongId& id) const {
-  return downloader_->sources_of(id);
+  constexpr auto kCorruptionReportedFor = std::chrono::seconds(30);
+  auto sources = downloader_->sources_of(id);
+  const auto found = found_corrupt_.get(id);
+  sources.corrupt = found && parts_.clock.now() - *found < kCorruptionReportedFor;
+  return sources;
 }
 
 std::uint64_t RemoteSongs::fetching(const core::SongId& id, std::uint64_t first) const {

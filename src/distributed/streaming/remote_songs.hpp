@@ -81,6 +81,9 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   /// This record gave way to another one of its song: nothing of it stays in the cache.
   void forget(const core::Song& loser);
 
+  /// Call when a read fails because every copy is corrupt. A media element cannot see why its request
+  /// failed, so sources_of() reports that for a while.
+  void note_corrupt(const core::SongId& id);
   /// Where the song's bytes have come from lately.
   core::SongSources sources_of(const core::SongId& id) const;
   /// A bit for each of the 64 chunks from `first` on that this node is about to have in its cache.
@@ -112,6 +115,7 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   const std::shared_ptr<Downloader> downloader_;
   SharedFetches fetches_;
   core::LruCache<core::NodeId, bool> failed_probes_{256};  ///< the directory tracks only storing members
+  mutable core::LruCache<core::SongId, core::Instant> found_corrupt_{256};
 };
 
 }  // namespace kadenza::distributed::streaming

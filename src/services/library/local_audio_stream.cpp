@@ -55,6 +55,7 @@ core::Result<std::size_t> LocalAudioStream::fill(std::span<std::uint8_t> out) {
   std::size_t filled = 0;
   while (filled < out.size() && left_.length > 0) {
     const auto got = read_chunk_part(out.subspan(filled));
+    if (!got && filled > 0) break;  // the next read fails, at the bad chunk
     if (!got && got.error().code == core::Errc::kCorrupted && on_rotten_) on_rotten_();
     if (!got) return got;
     filled += *got;

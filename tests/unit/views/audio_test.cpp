@@ -134,17 +134,21 @@ TEST_F(Media, WhatNobodyReadsHasLittleMemory) {
   EXPECT_EQ(get("/healthz").result_int(), 200U);
 }
 
-TEST_F(Media, AStreamThatFailsEndsTheConnection) {
+TEST_F(Media, AStreamThatFailsEndsTheConnectionOrNamesTheCauseIfNothingWasSent) {
   library = std::make_unique<testing::FakeLibrary>(false);
   const auto path = "/api/v1/songs/" + library->add("Title", pattern(200'000)).text() + "/audio";
   start();
-  library->refuse = [](std::string_view call) -> std::optional<core::Error> {
-    if (call == "read") return core::Error{core::Errc::kCorrupted, "hash mismatch"};
+  library->refuse = [reads = 0](std::string_view call) mutable -> std::optional<core::Error> {
+    if (call == "read" && ++reads > 1) return core::Error{core::Errc::kCorrupted, "hash mismatch"};
     return std::nullopt;
   };
   testing::HttpClient client(port());
   client.send(request("GET", path));
   EXPECT_LT(client.receive_all().size(), 200'000U);
+
+  const auto failed_at_once = get(path);
+  EXPECT_EQ(failed_at_once.result_int(), 500U);
+  EXPECT_NE(failed_at_once.body().find("hash mismatch"), std::string::npos);
 }
 
 }  // namespace

@@ -179,6 +179,7 @@ export async function probeAudio(song: api.Song, query: Query | null): Promise<'
     if (message_id === 'library_folder_offline') return 'refused';
     return message_id === 'song_node_offline' ? { offlineNodes: serverText(message_args[0] ?? '') } : 'unreachable';
   }
+  if (response?.status === 500) return (await problemOf(response)).problem.code === 'corrupted' ? 'refused' : 'unreachable';
   void response?.body?.cancel();
   if (!response) offline.reachable(false, began);
   if (response?.status === 401) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { probeAudio } from '../api/client';
+import { probeAudio, sources } from '../api/client';
 import type { Deck, Mode } from './deck';
 
 const retriesMs = [300, 700, 1_500, 3_000, 6_000, 12_000];
@@ -56,6 +56,16 @@ export class Recovery {
       this.#wasServed = verdict === 'served';
       this.actions.reload(deck.retryMode);
     }, retriesMs[this.#retries++]));
+    void this.#leaveIfCorrupt(deck.song!.id, () => timer === this.#timer);
+  }
+
+  /** Runs beside the retries, which a node that does not answer must not delay. */
+  async #leaveIfCorrupt(id: string, isCurrent: () => boolean): Promise<void> {
+    const { corrupt } = await sources(id).catch(() => ({ corrupt: false }));
+    if (!corrupt || !isCurrent()) return;
+    clearTimeout(this.#timer);
+    await this.actions.playOtherCopy(false, isCurrent);
+    if (isCurrent()) this.actions.giveUp({ trouble: 'unplayable' });
   }
 
   #fallBack({ fallbackMode }: Deck): void {

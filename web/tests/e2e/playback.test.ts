@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Playback through interruptions, long lists, the Back button and outages.
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
@@ -200,6 +203,38 @@ const hasStoredNodes = () =>
       counting.onsuccess = () => resolve(counting.result > 0);
     };
   });
+
+it.each(['localhost', 'corrupt.kadenza.test'])(
+  'skips a song whose only copy is corrupt in the middle, at %s',
+  async (host) => {
+    const cluster = new Cluster(() => ({ host }));
+    try {
+      const own = await cluster.add();
+      const tags = { artist: 'Band', album: 'Worn' };
+      await own.upload(tone(330, 1), { ...tags, title: 'Intro', track: '1' });
+      const worn = (await own.upload(tone(440, 20), { ...tags, title: 'Worn', track: '2' })) as Song;
+      await own.upload(tone(550, 60), { ...tags, title: 'Whole', track: '3' });
+      await own.kill();
+      const file = join(own.data, 'blobs/objects', worn.audio_hash.slice(0, 2), worn.audio_hash);
+      const bytes = readFileSync(file);
+      bytes[500_000] ^= 1;
+      chmodSync(file, 0o600);
+      writeFileSync(file, bytes);
+      await own.launch();
+
+      const { page: listener, context } = await visitor(browser);
+      await signIn(listener, own, '/', host === 'localhost');
+      await listener.goto(`${own.url}/album/${worn.album_id}`);
+      await listener.getByRole('button', { name: 'Play Intro by Band' }).click();
+      await until('the next song plays', () =>
+        listener.evaluate(() => navigator.mediaSession.metadata?.title === 'Whole'),
+      );
+      await context.close();
+    } finally {
+      await cluster.destroy();
+    }
+  },
+);
 
 it('without a secure context, says why it cannot download, and leads to another node when its own dies', async () => {
   const cluster = new Cluster((name) => ({ host: `${name}.kadenza.test` }));

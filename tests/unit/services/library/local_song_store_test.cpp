@@ -349,6 +349,7 @@ TEST_F(LocalSongStoreTest, AReaderOfTheFileThatARepairReplacedDoesNotCondemnTheN
   int reports = 0;
   store().watch({.rotten = [&](core::SongId) { ++reports; }});
   Bytes bytes(early_.size());
+  EXPECT_EQ(await((*late_reader)->read(bytes, kNever)), core::kChunkBytes);
   EXPECT_EQ(failure(await((*late_reader)->read(bytes, kNever))), Errc::kCorrupted);
   store().watch({});
   EXPECT_EQ(await(store().inventory())->size(), 1U);
