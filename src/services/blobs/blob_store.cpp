@@ -184,6 +184,13 @@ core::Result<bool> BlobStore::has(const core::Digest& digest) const {
   return on_disk(Access::kRead, [digest](const auto& state) { return state->contains(digest); });
 }
 
+void BlobStore::recount(const core::Digest& digest) {
+  (void)on_disk(Access::kRead, [digest](const auto& state) {
+    state->recount(digest);
+    return core::Result<void>();
+  });
+}
+
 core::Result<DiskFile> BlobStore::open_blob(const core::Digest& digest) const {
   return on_disk(Access::kRead, [disk = disk_, digest](const auto& state) -> core::Result<DiskFile> {
     KADENZA_TRY(auto file, state->open_blob(digest));

@@ -127,6 +127,9 @@ class BlobStore {
   /// Also false if the disk cannot tell, so never a reason to delete.
   bool contains(const core::Digest& digest) const { return has(digest).value_or(false); }
 
+  /// Call for a blob that something else has deleted or truncated, so that its space is free for a new copy.
+  void recount(const core::Digest& digest);
+
   /// A descriptor for reading. kNotFound when there is no such blob.
   core::Result<DiskFile> open_blob(const core::Digest& digest) const;
 

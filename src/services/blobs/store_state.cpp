@@ -164,12 +164,18 @@ void StoreState::count_folder(unsigned folder) {
     struct stat status {};
     if (::fstatat(parent, name, &status, AT_SYMLINK_NOFOLLOW) == 0) bytes += status.st_size;
   });
-  usage_.add_stored(bytes);
-  folder_counted_[folder] = true;
+  usage_.add_stored(bytes - std::exchange(folder_bytes_[folder], bytes).value_or(0));
 }
 
 void StoreState::add_stored(unsigned folder, std::int64_t bytes) {
-  if (folder_counted_[folder]) usage_.add_stored(bytes);
+  auto& counted = folder_bytes_[folder];
+  if (!counted) return;
+  *counted += bytes;
+  usage_.add_stored(bytes);
+}
+
+void StoreState::recount(const core::Digest& digest) {
+  count_folder(folder_of(digest));
 }
 
 core::Result<StoreState::NewFile> StoreState::create_staging_file() {

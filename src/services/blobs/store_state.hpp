@@ -61,6 +61,8 @@ class StoreState {
   core::Result<void> remove(const core::Digest& digest, Removal reason);
   core::Result<void> quarantine(const core::Digest& digest, std::string_view extension);
 
+  void recount(const core::Digest& digest);
+
   /// The blobs in one of the kFolders.
   core::Result<std::vector<core::Digest>> list(unsigned folder) const;
 
@@ -133,7 +135,8 @@ class StoreState {
   bool shares_data_disk_ = false;
   std::atomic<bool> retired_ = false;
   std::array<std::mutex, kFolderLocks> folder_locks_;
-  std::array<bool, kFolders> folder_counted_{};  ///< each under its folder's lock
+  /// Each under its folder's lock. None until the folder is counted.
+  std::array<std::optional<std::int64_t>, kFolders> folder_bytes_{};
   Usage usage_;
   /// Let the disk work on large uploads while their own threads go on.
   boost::asio::thread_pool syncers_{2};

@@ -195,6 +195,7 @@ void LocalSongStore::note_stored(const core::Song& song) {
 }
 
 void LocalSongStore::note_rotten(const core::SongId& id) {
+  if (const auto record = library_.record(id)) library_.blobs.recount((*record)->song.audio);
   const std::lock_guard lock(mutex_);
   if (watcher_.rotten) watcher_.rotten(id);
 }

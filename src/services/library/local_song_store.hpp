@@ -54,6 +54,7 @@ class LocalSongStore final : public SongStore {
   std::uint64_t capacity_bytes() const override;
 
   void note_stored(const core::Song& song);
+  /// Blocking.
   void note_rotten(const core::SongId& id);
   /// Takes the song out of inventory(), which a bad cover must not. Returns false instead if a repair has
   /// replaced `file` since it was opened. Blocks.
