@@ -169,7 +169,8 @@ class Erasure {
     for (const core::Digest& file : files_) co_await evict_file(context_, file);
     announced.insert(files_.begin(), files_.end());
     KADENZA_CO_TRY_VOID(co_await announce_erased(context_, announced));
-    if (!result_.complete) co_return result_;  // the next try finds the file by its versions
+    if (!result_.complete || has_spared_backup_)
+      co_return result_;  // the next try finds the file by its versions
     file_lists::VersionFilter erased = [this](const std::string& path, const KnownFile& file) {
       return is_target(path) || is_earlier_name(file);
     };
@@ -203,7 +204,10 @@ class Erasure {
     for (const auto& [path, file] : last_entries_) {  // those that are in the trash already
       const auto held = held_file(file);
       if (!held || known.find(path) != nullptr || !files_.contains(held->audio)) continue;
-      const bool is_kept = is_listed_elsewhere(known, path, *held) || !retagged_copies(known, file).empty();
+      const auto stamp = co_await probe_path(folder_, path, rules::scanning::regular_file_stamp);
+      const bool is_on_disk = stamp && stamp->has_value() && **stamp == file.stamp && !file.suspect;
+      const bool is_kept =
+          is_on_disk || is_listed_elsewhere(known, path, *held) || !retagged_copies(known, file).empty();
       const auto loss = is_kept ? core::Loss::kNone : core::Loss::kLastCopy;
       add_to_preview(result_.preview, is_recording(path, file) ? loss : core::Loss::kNoAudio, path, *held);
     }
@@ -482,15 +486,20 @@ class Erasure {
     KADENZA_CO_TRY(const auto backup,
                    co_await context_.referenced_songs.backup(no_songs, request_.folder, files));
     for (std::size_t i = 0; i < paths.size() && !backup.nodes.empty(); ++i) {
-      if (backup.files[i].copies > 0) continue;
+      if (backup.files[i].copies > 0) {
+        const bool is_intact = co_await context_.referenced_songs.verify_backup(
+            request_.folder, files[i], context_.clock.now() + kFileTimeout);
+        if (is_intact) continue;
+      }
+      has_spared_backup_ = true;
       for (const auto& [hold, file] : copies_.at(paths[i])) {
         needed_.insert(hold);
         staying_.insert(file);
       }
-      name(
-          core::message("folder_erase_last_backup",
-                        "{} has the same audio and no backup of its own yet, so this one stays in the trash.",
-                        display_path(folder_.absolute(paths[i]))));
+      name(core::message(
+          "folder_erase_last_backup",
+          "{} has the same audio and no intact backup of its own yet, so this one stays in the trash.",
+          display_path(folder_.absolute(paths[i]))));
     }
     co_return Result<void>();
   }
@@ -586,6 +595,7 @@ class Erasure {
   std::vector<file_lists::ListedFolder> folders_;
   std::vector<core::SongId> doomed_;
   std::set<std::string> named_;
+  bool has_spared_backup_ = false;
   JournalErasure journals_{folder_, request_.within};
   Erased result_;
 };
