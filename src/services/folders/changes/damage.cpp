@@ -454,6 +454,17 @@ Task<Result<void>> confirm_suspects(FolderState& folder) {
   for (std::size_t i = 0; i < paths.size(); ++i) {
     if (backup.files[i].readable_as) suspects.erase(paths[i]);
   }
+  // If the retag also renamed the file, only the holds lead to the previous version.
+  std::vector<library::FileSong> uncopied;
+  for (const auto& [path, file] : suspects) {
+    if (const auto held = held_file(file)) uncopied.push_back(*held);
+  }
+  KADENZA_CO_TRY(const auto earlier,
+                 co_await find_earlier_tags(context, folder.settings.id, std::move(uncopied)));
+  std::erase_if(suspects, [&earlier](const auto& suspect) {
+    const auto held = held_file(suspect.second);
+    return held && earlier.contains(held->audio);
+  });
   for (const auto& [path, file] : suspects) admit(folder, path, *file.suspect, true);
   folder.unconfirmed_suspects = false;
   co_return Result<void>();

@@ -88,7 +88,7 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   if (query.suspect && !known.suspect->has_good_copy) {
     file.unavailable =
         core::message("folder_repair_no_copy",
-                      "It was damaged before it was backed up. Replace it, or keep it with “kadenza "
+                      "The backup has no good version of it. Replace it, or keep it with “kadenza "
                       "folder accept”.");
   } else if (known.is_empty()) {
     file.stored.audio = core::sha256(std::string_view());
