@@ -73,6 +73,11 @@ Task<Result<void>> free_outdated_song(const Editing& editing, const Song& row) {
   if (!record || !song || !song->source || song->missing || (*record)->song.audio != row.audio ||
       song->audio == row.audio || !wins_over(*song, (*record)->song))
     co_return Result<void>();
+  // The song's row may still name its source after the folder has given up the new version.
+  KADENZA_CO_TRY(const auto rows, co_await rows_with_audio(editing, song->audio));
+  const auto is_released = [](const Song& other) { return core::Hold::of(other) && core::release_of(other); };
+  if (std::ranges::any_of(rows, is_released) && std::ranges::none_of(rows, core::is_active_hold))
+    co_return Result<void>();
   const auto keeper = core::hold_for_displaced(**record, *song, true, std::span(&row, 1));
   if (keeper->song.id != row.id) co_return Result<void>();
   co_return co_await editing.songs.expire((*record)->song);

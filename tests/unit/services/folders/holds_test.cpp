@@ -9,11 +9,13 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
 
+#include "core/amendments.hpp"
 #include "core/sha256.hpp"
 #include "core/trash.hpp"
 #include "folder_fixture.hpp"
@@ -68,13 +70,17 @@ class Holds : public FolderFixture {
     must(started->write(bytes, kNoDeadline));
     must(started->finish({.replace = id, .by_admin = true}, kNoDeadline));
   }
-  /// As repair brings a record that another node stored first.
-  void lose_to(const core::Song& loser, const Tune& winner) {
-    const auto text = winner.bytes();
+  std::shared_ptr<library::IncomingSong> receive(const Tune& tune) {
+    const auto text = tune.bytes();
     const std::vector<std::uint8_t> bytes(text.begin(), text.end());
-    const auto incoming = must(
+    auto incoming = must(
         library_->songs().receive(bytes.size(), library::SongStore::Purpose::upload("admin"), kNoDeadline));
     must(incoming->write(bytes, kNoDeadline));
+    return incoming;
+  }
+  /// As repair brings a record that another node stored first.
+  void lose_to(const core::Song& loser, const Tune& winner) {
+    const auto incoming = receive(winner);
     auto record = must(incoming->examine({}, kNoDeadline)).record;
     record.song.first_stored = loser.first_stored - std::chrono::seconds(1);
     ASSERT_TRUE(must(incoming->commit(record, std::nullopt, library::OnConflict::kMerge, kNoDeadline)).added);
@@ -101,6 +107,40 @@ TEST_F(Holds, TheLoserOfAConflictStaysAndCanBeChosen) {
   EXPECT_TRUE(is_stored(second_));
   pass_days(2);
   EXPECT_FALSE(is_stored(second_));
+}
+
+TEST_F(Holds, AReplicaKeepsAnOverwrittenVersionIfTheFolderHasGivenUpTheNewOne) {
+  const core::NodeId friends{core::sha256("friend").bytes};
+  const auto amend = [this](const core::Song& song, std::string_view field, std::string value) {
+    const std::vector amendments{core::next_amendment(song, field, std::move(value), clock_.wall_now())};
+    return core::amended(song, amendments);
+  };
+  const auto release = [&](const core::Song& hold, core::Release why) {
+    why.folder_node = friends;
+    return amend(hold, core::kReleasedField, core::release_value(hold, why));
+  };
+  for (const bool is_given_up : {false, true}) {
+    const Tune& tune = is_given_up ? first_ : other_;
+    const auto incoming = receive(tune);
+    auto record = must(incoming->examine({}, kNoDeadline)).record;
+    record.song.source = friends;
+    auto song = must(incoming->commit(record, std::nullopt, library::OnConflict::kMerge, kNoDeadline)).song;
+    const core::Hold hold{song.id, "folder"};
+    auto old_hold = core::folder_hold(hold, song.audio, song.size);
+    ASSERT_TRUE(await(library_->songs().adopt({old_hold, record.chunks, {}})));
+
+    // The rows of a retag arrive, but its file never does.
+    song.audio = hash(tune.with("TCON", "Folk"));
+    ++song.generation;
+    ++song.stamp;
+    auto new_hold = core::folder_hold(hold, song.audio, song.size);
+    if (is_given_up) new_hold = release(new_hold, {.cause = core::Release::Cause::kPruned});
+    old_hold = release(old_hold, {.cause = core::Release::Cause::kOverwritten, .successor = new_hold.id});
+    old_hold = amend(old_hold, core::kExpiredField, core::retention_of(old_hold));
+    must(library_->rows().merge({song, old_hold, new_hold}));
+    pass_days(1);
+    EXPECT_EQ(is_stored(tune), is_given_up);
+  }
 }
 
 TEST_F(Holds, AlternatesGoAndReturnWithTheirSong) {
