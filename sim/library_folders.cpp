@@ -152,6 +152,24 @@ Task<Result<void>> LibraryFolders::scan(LibraryHost& host) {
       if (held) entry.held_by = process.number();
     }
   }
+  co_return co_await forget_unlisted(host, process);
+}
+
+Task<Result<void>> LibraryFolders::forget_unlisted(LibraryHost& host, MemberProcess& process) {
+  auto& songs = process.referenced_songs();
+  const auto& folder = *host.disk.folder;
+  const auto failed = songs.take_failed_files({});
+  const std::filesystem::path root;
+  KADENZA_CO_TRY(const auto references, co_await songs.references_in(root));
+  for (const auto& reference : references) {
+    const auto& path = reference.file.path;
+    const auto listed = scanned_[host.id].find(path);
+    if (folder.offline || !failed.contains(path) || folder.files.contains(path)) continue;
+    if (listed != scanned_[host.id].end() && !listed->second.deleted) continue;
+    world_.narrate("host {} finds unlisted file {:.8} deleted", host.address, reference.digest.text());
+    KADENZA_CO_TRY_VOID(
+        co_await songs.forget(reference.file, reference.digest, world_.now() + kScanStepTimeout));
+  }
   co_return Result<void>();
 }
 

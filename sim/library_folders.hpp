@@ -57,6 +57,8 @@ class LibraryFolders {
   using Scanned = std::map<std::string, Entry>;  ///< by path
 
   core::Task<core::Result<void>> scan_file(LibraryHost& host, MemberProcess& process, std::string path);
+  /// As a real scan does: forgets the references that have failed, and whose files are gone and unlisted.
+  core::Task<core::Result<void>> forget_unlisted(LibraryHost& host, MemberProcess& process);
   /// Of the entry at `release.path`, unless another one has the same file.
   core::Task<core::Result<void>> release(LibraryHost& host, MemberProcess& process, core::Release release);
   std::optional<std::string> check_copies(const core::Song& row);

@@ -83,6 +83,13 @@ void MemoryReferences::set_offline(const std::filesystem::path& /*folder*/, bool
   if (store_.watcher_.references_changed) store_.watcher_.references_changed();
 }
 
+/// Names a path for as long as it fails, so that a simulated scan needs no memory of its own.
+std::set<std::string> MemoryReferences::take_failed_files(const std::filesystem::path& /*folder*/) {
+  std::set<std::string> paths;
+  for (const auto& [audio, path] : failed_) paths.insert(path);
+  return paths;
+}
+
 /// A simulated node has one folder, and records no sizes.
 Task<Result<std::vector<services::blobs::Reference>>> MemoryReferences::references_in(
     std::filesystem::path folder) {

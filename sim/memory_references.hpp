@@ -37,7 +37,7 @@ class MemoryReferences final : public services::library::FileReferences {
   void set_offline(const std::filesystem::path& folder, bool offline) override;
   core::Task<core::Result<std::vector<services::blobs::Reference>>> references_in(
       std::filesystem::path folder) override;
-  std::set<std::string> take_failed_files(const std::filesystem::path& /*folder*/) override { return {}; }
+  std::set<std::string> take_failed_files(const std::filesystem::path& /*folder*/) override;
   core::Task<core::Result<void>> forget(FolderFile file, core::Digest audio) override;
   services::blobs::ReferenceState state(const core::Digest& audio) const override;
   core::Task<void> recheck() override;

@@ -26,7 +26,8 @@ endforeach()
 # 365: an upload loses its id after a replica stored it. 842: a leased file is overwritten in its folder.
 # 122: a song's cover is lost everywhere. 329 and 526: a folder is on a full extra replica. 703: a distant node hands off many documents.
 # 668: a laptop writes just after a replica has returned. 985: a listener's plays arrive long after their head.
-foreach(seed 70 122 232 329 365 526 668 703 842 985)
+# 379: a crash keeps a moved file off the file list, and it is deleted before its backup.
+foreach(seed 70 122 232 329 365 379 526 668 703 842 985)
   simulation_test(scenarios seed_${seed} kadenza-sim library --seed ${seed})
 endforeach()
 simulation_test(scenarios same_twice ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)

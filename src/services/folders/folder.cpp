@@ -192,8 +192,10 @@ Task<void> Folder::run() {
     } else {
       wake_.expires_after(std::min({due_, periodic_, holds, now + kIdleCheckPeriod}) - now);
       co_await wake_.async_wait(core::kAwaitTuple);
-      for (const std::string& path : context_.referenced_songs.take_failed_files(state_.settings.path))
+      for (const std::string& path : context_.referenced_songs.take_failed_files(state_.settings.path)) {
+        state_.failed.insert(path);
         read_again(path);
+      }
       // inotify reports an unmount, but no mount.
       const auto earlier = std::exchange(mounts, core::mount_table(state_.settings.path));
       if (!std::ranges::includes(earlier, mounts)) periodic_ = now;

@@ -134,6 +134,7 @@ struct FolderState {
   std::optional<std::uint64_t> left_out;            ///< as last saved since this start
 
   std::set<std::string> reread;  ///< paths that the next scan reads, whatever their stamps
+  std::set<std::string> failed;  ///< referenced paths that could not be read, until a scan has covered them
   /// By path: suspect versions that the next scan takes as edits. One without a good copy stays flagged.
   std::map<std::string, rules::ingest::Damage> admitted;
   bool unconfirmed_suspects = false;  ///< it is not known whether all of them have a good copy

@@ -115,6 +115,36 @@ Task<Result<void>> promote_other_rips(ScanProgress& scan, core::FileIdentity gon
   co_return Result<void>();
 }
 
+bool is_listed(const rules::ingest::KnownFiles& known, const blobs::Reference& reference) {
+  const KnownFile* file = known.find(reference.file.path);
+  if (file == nullptr || file->deleted) return false;
+  return std::ranges::count(holds_of(*file), reference.digest, &library::FileSong::audio) > 0;
+}
+
+/// After a crash the file list may lack a version that is referenced. If its file is gone or has changed
+/// since, only a failed read reveals the reference. Its song would otherwise wait for that version for good.
+Task<Result<void>> forget_unlisted(ScanProgress& scan) {
+  FolderState& folder = scan.folder;
+  PathSet failed;
+  for (const std::string& path : folder.failed) {
+    if (is_within(path, scan.walk.scope) && !is_within(path, scan.walk.unreachable)) failed.insert(path);
+  }
+  if (failed.empty()) co_return Result<void>();
+  auto& songs = folder.context.referenced_songs;
+  KADENZA_CO_TRY(const auto references, co_await songs.references_in(folder.settings.path));
+  for (const auto& reference : references) {
+    if (!failed.contains(reference.file.path) || is_listed(folder.list->known(), reference)) continue;
+    KADENZA_CO_TRY_VOID(co_await songs.forget(reference.file, reference.digest, folder.context.deadline()));
+    KADENZA_CO_TRY(const auto rows, co_await songs.rows_with(reference.digest));
+    for (const core::Song& row : rows) {
+      const core::FileIdentity gone{.song = row.id, .file = row.audio};
+      if (!row.attachment) KADENZA_CO_TRY_VOID(co_await promote_other_rips(scan, gone));
+    }
+  }
+  for (const std::string& path : failed) folder.failed.erase(path);
+  co_return Result<void>();
+}
+
 }  // namespace
 
 Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays) {
@@ -155,6 +185,7 @@ Task<Result<void>> forget_vanished(ScanProgress& scan) {
   listeners::IndexedJob forget = [&](std::size_t index) { return scan.mark_deleted(vanished[index]); };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(vanished.size(), std::move(forget)));
   for (const core::FileIdentity& song : songs) KADENZA_CO_TRY_VOID(co_await promote_other_rips(scan, song));
+  KADENZA_CO_TRY_VOID(co_await forget_unlisted(scan));
 
   KADENZA_CO_TRY_VOID(co_await note_upgrades(folder, scan.time));
   PathSet orphans;

@@ -2,6 +2,7 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -80,6 +81,37 @@ TEST_F(FolderScan, AMovedAlbumPlaysFromItsNewPlace) {
   EXPECT_TRUE(plays("One 1", one[0]));
   EXPECT_THAT(missing(), IsEmpty());
   EXPECT_THAT(files(), ElementsAre(Key("Elsewhere/01.mp3"), Key("Elsewhere/02.mp3")));
+}
+
+TEST_F(FolderScan, NoticesChangesOfFilesThatACrashKeptOffTheList) {
+  write_album("One", "One", 1);
+  add();
+  std::map<std::string, Tune> tunes;
+  for (const std::string path : {"One/deleted", "One/emptied", "One/moved", "One/overwritten", "One/retagged",
+                                 "One/untouched", "Two/deleted"}) {
+    const Tune tune{1000 + tunes.size(), path, "Ana", "Unlisted"};
+    tunes.emplace(path, tune);
+    const auto file = folder().state().file(path + ".mp3");
+    write(file.path, tune);
+    must(must(library_->referenced_songs().open(file, admin_.key(), kNoDeadline))->add({}, kNoDeadline));
+  }
+  stop();
+  erase("One/deleted.mp3");
+  erase("Two");
+  write("One/emptied.mp3", "");
+  write("One/overwritten.mp3", Tune{2000, "Other"});
+  erase("One/moved.mp3");
+  tunes["One/moved"] = tunes["One/moved"].with("TCON", "Folk");
+  write("Three/moved.mp3", tunes["One/moved"]);
+  tunes["One/retagged"] = tunes["One/retagged"].with("TCON", "Folk");
+  write("One/retagged.mp3", tunes["One/retagged"]);
+  start();
+  scan();
+  for (const auto& [title, tune] : tunes) (void)plays(title, tune);  // only a read reveals the references
+  for (int pass = 0; pass < 3; ++pass) scan();
+  EXPECT_THAT(missing(), ElementsAre("One/deleted", "One/emptied", "One/overwritten", "Two/deleted"));
+  for (const char* title : {"One/moved", "One/retagged", "One/untouched"})
+    EXPECT_TRUE(plays(title, tunes[title])) << title;
 }
 
 TEST_F(FolderScan, AMoveWithARetagKeepsTheId) {
