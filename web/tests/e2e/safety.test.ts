@@ -70,9 +70,10 @@ afterAll(async () => {
 });
 
 it('says that the music is safe, and shows the folders of both nodes', async () => {
-  await reported('both folders are backed up', ({ verdict, folders }) => {
+  await reported('both folders are backed up', ({ verdict, folders, nodes }) => {
     const done = folders.filter((folder) => folder.verdict === 'backed_up' && folder.files);
-    return verdict.state === 'safe' && done.length === 2;
+    // A node asks its members for their used space every few seconds, so that of a new one comes later.
+    return verdict.state === 'safe' && done.length === 2 && nodes.every((node) => node.used_bytes !== undefined);
   });
   await page.getByRole('link', { name: 'Admin' }).click();
   await region('Is my music safe?').getByText('Your music is safe').waitFor();
