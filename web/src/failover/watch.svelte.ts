@@ -32,13 +32,18 @@ async function offerOtherNodes(): Promise<void> {
   openDialog(Promise.resolve({ default: FailoverDialog }), {});
 }
 
-/** A page that waits for such a machine would show "Loading" as long. Any response in the meantime clears the node. */
+/**
+ * A page that waits for such a machine would show "Loading" as long. Any response in the meantime voids a probe's
+ * timeout, but may have been the node's last one, so the probe is repeated. None is aborted: a late answer clears the node.
+ */
 async function noticeSilence(): Promise<void> {
   if (otherNodes((await setting('nodes')) ?? [], ownNode).length === 0) return;
-  const began = performance.now();
-  const timer = setTimeout(() => offline.reachable(false, began), silenceMs);
-  await request('GET', '/session').catch(() => {});
-  clearTimeout(timer);
+  do {
+    const began = performance.now();
+    const timeout = new Promise((done) => setTimeout(done, silenceMs, 'silent'));
+    if ((await Promise.race([request('GET', '/session').catch(() => {}), timeout])) !== 'silent') return;
+    offline.reachable(false, began);
+  } while (connection.reachable);
 }
 
 /** Call within a component or an effect. */

@@ -2,7 +2,7 @@
 // An invited listener's first minutes on a phone, with two nodes whose certificates her browser trusts, or warns about.
 import { execFileSync } from 'node:child_process';
 
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Locator, Page, Route } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import type { Song } from '../../src/api/types';
@@ -296,12 +296,18 @@ it('without trust, offers the other node when a page hangs because its own has l
   });
   await Promise.all([page.waitForResponse(/api\/v1\/network$/), signIn(page, first, '/', false)]);
   await laterParts();
-  await page.route(`${first.url}/**`, () => {});
-  // A request from before may still be answered, which counts as a sign of life.
-  await until('the offer', async () => {
+  const held: Route[] = [];
+  await page.route(`${first.url}/**`, (route) => void held.push(route));
+  const heldAt = (path: string) => held.find((route) => route.request().url().endsWith(path));
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+  const earlier = await until('the page asks for the nodes', async () => heldAt('/api/v1/network'));
+  await until('the page probes its node', async () => {
     for (const name of ['Library', 'Playlists']) await page.getByRole('link', { name }).click();
-    return button(page, 'Continue on node2').isVisible();
+    return heldAt('/api/v1/session');
   });
+  // The last response was already on its way, and arrives after the probe has begun.
+  await earlier.continue();
+  await until('the offer', () => button(page, 'Continue on node2').isVisible());
   await button(page, 'Continue on node2').click();
   await page.waitForURL(`${second.url}/**`);
   await context.close();
