@@ -45,7 +45,10 @@ class Kept {
   #converted = new Set<string>();
   /** These songs go with the last downloaded playlist that has them. */
   #playlistOnly = $state.raw<ReadonlySet<string>>(new Set());
-  /** Settles when the running removals end. Until then, their songs still look downloaded. */
+  /**
+   * Settles when the running removals end. Until then, their songs still look downloaded, so whatever stores a song
+   * waits for this first, and then decides without another await.
+   */
   #dropping = Promise.resolve();
 
   async start(): Promise<void> {
@@ -107,13 +110,20 @@ class Kept {
   async followPlaylist(playlist: Playlist): Promise<void> {
     await this.#dropping;
     await this.reload();
-    if (downloadedPlaylists.has(playlist.id)) await this.keepPlaylist(playlist);
+    await this.#storePlaylist(playlist, () => downloadedPlaylists.has(playlist.id));
   }
 
-  async keepPlaylist(listed: Playlist): Promise<void> {
+  keepPlaylist(playlist: Playlist): Promise<void> {
+    return this.#storePlaylist(playlist, () => true);
+  }
+
+  async #storePlaylist(listed: Playlist, isWanted: () => boolean): Promise<void> {
+    if (!isWanted()) return;
     if (middleware.missing) return explainMissingWorker();
     const playlist = await (await import('../playlists/rows')).forDownload(listed);
     await this.#dropping;
+    // The listener may have removed the download meanwhile.
+    if (!isWanted()) return;
     const songs = playlist.entries.map(({ song }) => song).filter(({ removed }) => !removed);
     const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id));
     // Writes commit in this order, so start() finds the marks of every stored playlist.
@@ -170,6 +180,7 @@ class Kept {
     this.#tried.clear();
     let arrived = 0;
     for (let failures = 0; failures < failuresMax && !offline.chosen(); ) {
+      await this.#dropping;
       const song = this.#unfinished().find(({ id }) => !this.#tried.has(id));
       if (!song) break;
       this.#tried.add(song.id);
@@ -240,6 +251,7 @@ class Kept {
 
   /** Follows an edit of a downloaded song. */
   async refresh(song: Song): Promise<void> {
+    await this.#dropping;
     const before = this.get(song.id);
     if (!before) return;
     if (before.song.audio_hash !== song.audio_hash) return this.#want([song]);
@@ -250,6 +262,7 @@ class Kept {
 
   /** Replaces a downloaded original that the browser turned out not to play. Tries once per page load. */
   async convert(song: Song): Promise<void> {
+    await this.#dropping;
     const download = this.get(song.id);
     if (!download || download.transcodedBytes || this.#converted.has(song.id)) return;
     this.#converted.add(song.id);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Two tabs that share one store of downloads.
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import type { Playlist } from '../../src/api/personal';
@@ -11,11 +13,18 @@ import { settings } from './storage';
 const records = new Map<string, KeptSong>();
 const audio = new Set<string>();
 let transfer: () => Promise<void>;
+let details: () => Promise<boolean>;
+let deletion: (() => Promise<void>) | undefined;
 let served: Playlist;
 
 vi.mock('../../src/middleware.svelte', () => ({ middleware: {} }));
 vi.mock('../../src/router.svelte', () => ({}));
-vi.mock('../../src/storage/kept', () => ({ removeBytes: async (id: string) => audio.delete(id) }));
+vi.mock('../../src/storage/kept', () => ({
+  removeBytes: async (id: string) => {
+    audio.delete(id);
+    await deletion?.();
+  },
+}));
 vi.mock('../../src/storage/database', async () => ({
   ...(await import('./storage')),
   keptSongs: async () => [...records.values()],
@@ -25,7 +34,7 @@ vi.mock('../../src/storage/database', async () => ({
 }));
 vi.mock('../../src/library/download', () => ({
   downloadAudio: ({ id }: Song) => transfer().then(() => void audio.add(id)),
-  downloadDetails: async () => true,
+  downloadDetails: () => details(),
 }));
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -42,6 +51,8 @@ const playlist = (id: string, ...songs: string[]) =>
 beforeEach(() => {
   for (const store of [records, audio, settings]) store.clear();
   transfer = async () => {};
+  details = async () => true;
+  deletion = undefined;
   vi.stubGlobal('navigator', {});
   vi.stubGlobal('fetch', async (url: string) =>
     url.includes('/playlists/trip') ? new Response(JSON.stringify(served)) : new Response('{}', { status: 503 }),
@@ -128,4 +139,52 @@ it("keeps another window's downloads when an open playlist changes", async () =>
   await old.kept.followPlaylist(playlist('trip'));
   expect([...audio]).toEqual(['a']);
   expect(settings.get('playlists')).toHaveLength(2);
+});
+
+/** Starts `second` that many microtasks after `first`, and waits for both. */
+async function overlap(first: () => Promise<void>, delay: number, second: () => Promise<void>): Promise<void> {
+  const running = first();
+  for (let tick = 0; tick < delay; tick += 1) await Promise.resolve();
+  await Promise.all([running, second()]);
+}
+const delays = Array.from({ length: 40 }, (_, delay) => delay);
+
+it('removes a playlist at any moment of its update', async () => {
+  const { kept, idle } = await openTab();
+  const trip = playlist('trip', 'a', 'b');
+  for (const delay of delays) {
+    await kept.keepPlaylist(trip).then(idle);
+    await overlap(
+      () => kept.followPlaylist(trip),
+      delay,
+      () => kept.releasePlaylist('trip'),
+    ).then(idle);
+    expect([[...audio], settings.get('playlists')], `delay ${delay}`).toEqual([[], []]);
+  }
+});
+
+it.each(['an edit', 'new audio', 'a conversion'])('does not undo a running removal for %s', async (cause) => {
+  const { kept, idle } = await openTab();
+  const changed = { ...song('b'), ...(cause === 'an edit' ? { title: 'Edited' } : { audio_hash: 'new' }) };
+  for (const delay of delays) {
+    await kept.keep([song('a'), song('b')]).then(idle);
+    await overlap(
+      () => kept.drop(['a', 'b']),
+      delay,
+      () => (cause === 'a conversion' ? kept.convert(song('b')) : kept.refresh(changed)),
+    ).then(idle);
+    expect([[...records.keys()], [...audio], kept.songs], `delay ${delay}`).toEqual([[], [], []]);
+  }
+});
+
+it("does not undo a running removal by retrying a song's cover", async () => {
+  const { kept, idle } = await openTab();
+  await kept.keep([song('a')]).then(idle);
+  details = async () => false;
+  await kept.keep([song('b')]).then(idle);
+  deletion = () => sleep(100);
+  const removal = kept.drop(['a', 'b']);
+  details = () => removal.then(() => true);
+  await Promise.all([removal, kept.resume()]);
+  expect([[...records.keys()], kept.songs]).toEqual([[], []]);
 });
