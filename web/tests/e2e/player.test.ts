@@ -350,13 +350,13 @@ describe('everywhere', () => {
 
   it('is small: under 150 KB of script, compressed', async () => {
     const { page, context } = await visitor(browser);
-    const sizes: Promise<number>[] = [];
+    const sizes: (() => Promise<number>)[] = [];
     page.on('response', (response) => {
-      if (/\.js($|\?)/.test(response.url())) sizes.push(response.allHeaders().then((headers) => Number(headers['content-length'])));
+      if (/\.js($|\?)/.test(response.url())) sizes.push(async () => Number((await response.allHeaders())['content-length']));
     });
     await page.goto(await node.oneTimeLink());
     await page.waitForSelector('article');
-    const bytes = (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
+    const bytes = (await Promise.all(sizes.map((read) => read()))).reduce((sum, size) => sum + size, 0);
     console.log(`scripts: ${bytes} bytes`);
     expect(bytes).toBeGreaterThan(10_000);
     expect(bytes).toBeLessThan(150_000);
