@@ -179,10 +179,10 @@ class Kept {
     clearTimeout(this.#retry);
     this.#tried.clear();
     let arrived = 0;
-    for (let failures = 0; failures < failuresMax && !offline.chosen(); ) {
+    for (let failures = 0; failures < failuresMax; ) {
       await this.#dropping;
       const song = this.#unfinished().find(({ id }) => !this.#tried.has(id));
-      if (!song) break;
+      if (!song || offline.chosen()) break;
       this.#tried.add(song.id);
       const isNew = !this.has(song.id);
       failures = (await this.#attempt(song)) ? 0 : failures + 1;

@@ -188,3 +188,15 @@ it("does not undo a running removal by retrying a song's cover", async () => {
   await Promise.all([removal, kept.resume()]);
   expect([[...records.keys()], kept.songs]).toEqual([[], []]);
 });
+
+it('starts no download if offline mode is chosen while it waits for a removal', async () => {
+  const { kept, idle } = await openTab();
+  const { offline } = await import('../../src/api/client');
+  await kept.keep([song('a')]).then(idle);
+  transfer = () => Promise.reject(new Error('the network is gone'));
+  await kept.keep([song('b')]).then(idle);
+  transfer = async () => {};
+  deletion = async () => void (offline.chosen = () => true);
+  await Promise.all([kept.drop(['a']), kept.resume()]);
+  expect([[...audio], kept.isMissing('b')]).toEqual([[], true]);
+});
