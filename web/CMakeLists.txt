@@ -2,6 +2,12 @@
 
 find_program(NODE node REQUIRED)
 find_program(NPM npm REQUIRED)
+execute_process(COMMAND ${NODE} --print process.versions.node
+  OUTPUT_VARIABLE node_version OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+if(node_version VERSION_LESS 26)
+  message(FATAL_ERROR "Kadenza needs Node.js 26 or newer, and ${NODE} is ${node_version}. "
+    "Put a newer one on your PATH. Then delete ${CMAKE_BINARY_DIR} and try again.")
+endif()
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* public/* tools/* ${CMAKE_SOURCE_DIR}/po/*.po)
 set(project_files

@@ -12,7 +12,6 @@ export default defineConfig({
     include: ['tests/e2e/**/*.test.ts'],
     environment: 'node',
     pool: 'forks',
-    minWorkers: 1,
     maxWorkers: 2,
     testTimeout: 420_000,
     hookTimeout: 420_000,

@@ -14,7 +14,7 @@ import { session } from './session.svelte';
 /** For a page that was opened by that of a dead node. */
 const continueHandoff = () => (location.hash.startsWith('#resume=') ? import('./failover/arrival').then(({ arrive }) => arrive()) : undefined);
 
-// With a top-level await, Rollup splits the first bundle into dozens of files that compress badly.
+// With a top-level await, the bundler splits the first bundle into dozens of files that compress badly.
 async function start(): Promise<void> {
   startRouter();
   // A share page leaves this browser's account, downloads and queue alone.

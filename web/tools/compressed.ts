@@ -5,7 +5,7 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 
 import type { Plugin, ResolvedConfig } from 'vite';
 
-import { files } from './service_worker';
+import { files } from './service_worker.ts';
 
 const compressible = /\.(js|css|html|svg|json|webmanifest)$/;
 

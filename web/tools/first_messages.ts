@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { transformWithEsbuild, type Plugin } from 'vite';
+import { transformWithOxc, type Plugin } from 'vite';
 
 const suffix = '?first';
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
@@ -39,7 +39,7 @@ export function firstMessages(entry: string): Plugin {
     async load(id) {
       if (!id.endsWith(suffix)) return null;
       const path = id.slice(0, -suffix.length);
-      const { code } = await transformWithEsbuild(readFileSync(path, 'utf8'), path);
+      const { code } = await transformWithOxc(readFileSync(path, 'utf8'), path);
       const { messages } = (await import(`data:text/javascript,${encodeURIComponent(code)}`)) as { messages: object };
       const isNamed = namedInFirstBundle(join(root, entry));
       const first = Object.entries(messages).filter(([key]) => isNamed(key));

@@ -9,7 +9,7 @@ import { build, type Plugin, type ResolvedConfig } from 'vite';
 export function files(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => relative(folder, join(entry.parentPath ?? entry.path, entry.name)))
+    .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
     .sort();
 }
 
@@ -41,7 +41,11 @@ export function serviceWorker({ entry, file }: { entry: string; file: string }):
           target: config.build.target,
           outDir: config.build.outDir,
           emptyOutDir: false,
-          rollupOptions: { input: join(config.root, entry), output: { format: 'iife', entryFileNames: file } },
+          rolldownOptions: {
+            input: join(config.root, entry),
+            output: { format: 'iife', entryFileNames: file },
+            checks: config.build.rolldownOptions.checks,
+          },
         },
       });
     },

@@ -40,14 +40,14 @@
     />
     <QrCode label={t(`apps.${coded}`)} value={made[coded]} />
   {:else}
-    <label class="field"
-      >{t('apps.label')}<input
+    <label class="field">
+      {t('apps.label')}<input
         class="input"
         required
         maxlength="64"
         placeholder={t('apps.example')}
         bind:value={label}
-      /></label
-    >
+      />
+    </label>
   {/if}
 </Dialog>

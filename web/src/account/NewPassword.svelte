@@ -11,25 +11,11 @@
   $effect(() => input.setCustomValidity(repeated === value ? '' : t('password.mismatch')));
 </script>
 
-<label class="field"
-  >{t('password.new', { n: passwordLengthMin })}
-  <input
-    class="input"
-    type="password"
-    autocomplete="new-password"
-    required
-    minlength={passwordLengthMin}
-    bind:value
-  /></label
->
-<label class="field"
-  >{t('password.repeat')}
-  <input
-    bind:this={input}
-    class="input"
-    type="password"
-    autocomplete="new-password"
-    required
-    bind:value={repeated}
-  /></label
->
+<label class="field">
+  {t('password.new', { n: passwordLengthMin })}
+  <input class="input" type="password" autocomplete="new-password" required minlength={passwordLengthMin} bind:value />
+</label>
+<label class="field">
+  {t('password.repeat')}
+  <input bind:this={input} class="input" type="password" autocomplete="new-password" required bind:value={repeated} />
+</label>

@@ -25,10 +25,10 @@
 
 <Dialog title={user ? t('password.reset_for', { user }) : t('password.change')} action={t('action.save')} {run}>
   {#if !user}
-    <label class="field"
-      >{t('password.current')}
-      <input class="input" type="password" autocomplete="current-password" required bind:value={current} /></label
-    >
+    <label class="field">
+      {t('password.current')}
+      <input class="input" type="password" autocomplete="current-password" required bind:value={current} />
+    </label>
   {/if}
   <NewPassword bind:value={password} />
 </Dialog>

@@ -28,40 +28,40 @@
 
 <Dialog title={t('domain.set')} action={t('domain.start')} {run}>
   <p>{t('domain.opens')}</p>
-  <label class="field"
-    >{t('domain.provider')}
+  <label class="field">
+    {t('domain.provider')}
     <select class="input" bind:value={provider}>
       <option value="desec">deSEC</option>
       <option value="duckdns">DuckDNS</option>
       <option value="cloudflare">Cloudflare</option>
-    </select></label
-  >
+    </select>
+  </label>
   {#if !domain}
     <p class="muted">
       {t(`domain.steps.${provider}`)}
       <a href={sites[provider]} target="_blank" rel="noreferrer">{new URL(sites[provider]).host}</a>
     </p>
   {/if}
-  <label class="field"
-    >{t('domain.name')}<input
+  <label class="field">
+    {t('domain.name')}<input
       class="input"
       required
       maxlength="200"
       autocapitalize="off"
       placeholder={examples[provider]}
       bind:value={name}
-    /></label
-  >
-  <label class="field"
-    >{t('domain.token')}<input
+    />
+  </label>
+  <label class="field">
+    {t('domain.token')}<input
       class="input"
       type="password"
       required
       maxlength="256"
       autocomplete="off"
       bind:value={token}
-    /></label
-  >
+    />
+  </label>
   <label class="check"><input type="checkbox" required bind:checked={agreed} /> {t('domain.agree')}</label>
   <a href="https://letsencrypt.org/repository/" target="_blank" rel="noreferrer">{t('domain.terms')}</a>
 </Dialog>

@@ -38,7 +38,7 @@
   {#if made}
     <p>{t('invite.send', { date: date(made.expires) })}</p>
     {#each links as { url, works } (works)}
-      {@const kind = works === 'anywhere' || works === 'outside' ? 'link' : works}
+      {const kind = $derived(works === 'anywhere' || works === 'outside' ? 'link' : works)}
       <CopyField label={t(`invite.${kind}`)} value={`${url}/${new URL(made.url).hash}`} qr scopeIsInLabel />
     {:else}
       <CopyField label={t('invite.link')} value={made.url} qr />
@@ -51,12 +51,12 @@
     {/each}
   {:else}
     <label class="field">{t('invite.label')}<input class="input" maxlength="64" bind:value={label} /></label>
-    <label class="field"
-      >{t('users.role')}
-      <select class="input" bind:value={role}
-        >{#each roles as one (one)}<option value={one}>{t(`role.${one}`)}</option>{/each}</select
-      ></label
-    >
+    <label class="field">
+      {t('users.role')}
+      <select class="input" bind:value={role}>
+        {#each roles as one (one)}<option value={one}>{t(`role.${one}`)}</option>{/each}
+      </select>
+    </label>
     <p class="muted">{t(`role.${role}.about`)}</p>
   {/if}
 </Dialog>

@@ -20,7 +20,7 @@
 
 <Dialog title={t('nodes.invite')} action={made ? undefined : t('nodes.create')} {run}>
   {#if made}
-    {@const user = made.friend ?? 'admin'}
+    {const user = $derived(made.friend ?? 'admin')}
     <p>{t(made.new_account ? 'nodes.new_account' : 'nodes.acts_as', { user })}</p>
     <p>{[t('nodes.run', { date: date(made.expires) }), ...(made.warnings ?? []).map(serverText)].join(' ')}</p>
     <CopyField label={t('nodes.package')} value={`sudo kadenza-setup --join ${made.token}`} />

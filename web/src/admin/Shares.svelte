@@ -52,8 +52,9 @@
     <label class="field">
       {t('sharing.lifetime')}
       <select class="input" bind:value={() => days, (max_days) => change({ max_days })}>
-        {#each choices as n (n)}<option value={n}>{n ? t('sharing.days', { n }) : t('sharing.unlimited')}</option
-          >{/each}
+        {#each choices as n (n)}<option value={n}>
+            {n ? t('sharing.days', { n }) : t('sharing.unlimited')}
+          </option>{/each}
       </select>
     </label>
   {/if}
@@ -64,7 +65,7 @@
       </button>
     {/snippet}
   </Records>
-  {#if (links.value?.length ?? 0) > limit}<button class="chip" onclick={() => (limit = Infinity)}
-      >{t('home.all')}</button
-    >{/if}
+  {#if (links.value?.length ?? 0) > limit}<button class="chip" onclick={() => (limit = Infinity)}>
+      {t('home.all')}
+    </button>{/if}
 </Panel>

@@ -82,7 +82,7 @@
 
 {#snippet skeleton()}<SkeletonRows count={2} />{/snippet}
 {#snippet album(group: TrashGroup)}
-  {@const { n, size } = totals(group.entries)}
+  {const { n, size } = $derived(totals(group.entries))}
   <Fold
     title={group.title || t('trash.no_album')}
     detail={joined(group.artist, t('folders.files', { n }), size)}
@@ -92,14 +92,14 @@
       {#snippet item(entry)}
         <Entry name={name(entry)} detail={detail(entry, group)} plain>
           <div class="toolbar">
-            <button class="chip" aria-label="{t('removed.restore')} {name(entry)}" onclick={() => restore(entry)}
-              >{t('removed.restore')}</button
-            >
+            <button class="chip" aria-label="{t('removed.restore')} {name(entry)}" onclick={() => restore(entry)}>
+              {t('removed.restore')}
+            </button>
             {#if entry.cause === 'unlisted' && !trash?.paused}
-              {@const label = t('action.delete_named', { name: name(entry) })}
-              <button class="chip" aria-label={label} onclick={() => askToDelete(label, [entry])}
-                >{t('action.delete')}</button
-              >
+              {const label = $derived(t('action.delete_named', { name: name(entry) }))}
+              <button class="chip" aria-label={label} onclick={() => askToDelete(label, [entry])}>
+                {t('action.delete')}
+              </button>
             {/if}
           </div>
         </Entry>
@@ -132,8 +132,10 @@
       <button
         class="button"
         disabled={deletable.length === 0 || !!trash?.paused}
-        onclick={() => askToDelete(t('trash.empty'), deletable)}>{t('trash.empty')}</button
+        onclick={() => askToDelete(t('trash.empty'), deletable)}
       >
+        {t('trash.empty')}
+      </button>
     </div>
   {/if}
 </Panel>

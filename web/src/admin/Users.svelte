@@ -42,18 +42,18 @@
       <Menu label={t('song.more', { title: user })}>
         {#snippet button()}<Ellipsis size={20} />{/snippet}
         {#each accounts.roles as one (one)}
-          <button role="menuitemradio" aria-checked={one === role} onclick={() => change(user, { role: one })}
-            >{t(`role.${one}`)}</button
-          >
+          <button role="menuitemradio" aria-checked={one === role} onclick={() => change(user, { role: one })}>
+            {t(`role.${one}`)}
+          </button>
         {/each}
         {#if user !== session.current?.user}
           <hr />
-          <button role="menuitem" onclick={() => openDialog(import('../account/PasswordDialog.svelte'), { user })}
-            >{t('password.reset')}</button
-          >
-          <button role="menuitem" onclick={() => change(user, { disabled: !disabled })}
-            >{t(disabled ? 'users.enable' : 'users.disable')}</button
-          >
+          <button role="menuitem" onclick={() => openDialog(import('../account/PasswordDialog.svelte'), { user })}>
+            {t('password.reset')}
+          </button>
+          <button role="menuitem" onclick={() => change(user, { disabled: !disabled })}>
+            {t(disabled ? 'users.enable' : 'users.disable')}
+          </button>
           <button role="menuitem" onclick={() => remove(user)}>{t('action.delete')}</button>
         {/if}
       </Menu>
@@ -62,8 +62,9 @@
   <button
     class="button primary"
     onclick={() => openDialog(import('./InviteDialog.svelte'), { oncreated: invitations.load })}
-    >{t('invite.title')}</button
   >
+    {t('invite.title')}
+  </button>
 </Panel>
 <Panel title={t('invite.pending')}>
   <Records
@@ -73,9 +74,9 @@
     detail={(one) => joined(t(`role.${one.role}`), t('time.expires', { date: date(one.expires) }))}
   >
     {#snippet actions({ id })}
-      <button class="chip" onclick={() => attempt(() => accounts.revokeInvitation(id).then(invitations.load))}
-        >{t('action.revoke')}</button
-      >
+      <button class="chip" onclick={() => attempt(() => accounts.revokeInvitation(id).then(invitations.load))}>
+        {t('action.revoke')}
+      </button>
     {/snippet}
   </Records>
 </Panel>

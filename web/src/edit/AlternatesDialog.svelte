@@ -50,9 +50,9 @@
   <p class="muted">{t('alternates.about')}</p>
   <div>
     <ul aria-live="polite">
-      <Entry name={quality(edited ?? song)} detail={extent(edited ?? song)}
-        ><span>{t('alternates.current')}</span></Entry
-      >
+      <Entry name={quality(edited ?? song)} detail={extent(edited ?? song)}>
+        <span>{t('alternates.current')}</span>
+      </Entry>
     </ul>
     <Records
       answer={others}
@@ -61,9 +61,9 @@
       detail={(one) => joined(extent(one), t('alternates.owner', { user: nameOf(one.owner) }))}
     >
       {#snippet actions(one)}
-        <button type="button" class="button small" disabled={busy} onclick={() => choose(one)}
-          >{t('alternates.choose')}</button
-        >
+        <button type="button" class="button small" disabled={busy} onclick={() => choose(one)}>
+          {t('alternates.choose')}
+        </button>
       {/snippet}
     </Records>
   </div>

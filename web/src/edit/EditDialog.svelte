@@ -56,8 +56,8 @@
   {#if props.name !== item.title}<p class="muted">{t('versions.only', { name: props.name })}</p>{/if}
   <div class="fields">
     {#each fields as field (field)}
-      <label class="field" class:short={song && numbers.includes(field)}
-        >{t(`tag.${field}`)}
+      <label class={['field', { short: song && numbers.includes(field) }]}>
+        {t(`tag.${field}`)}
         <input
           class="input"
           dir="auto"
@@ -65,21 +65,24 @@
           inputmode={numbers.includes(field) ? 'numeric' : undefined}
           pattern={numbers.includes(field) ? '[0-9]*' : undefined}
           bind:value={form[field]}
-        /></label
-      >
+        />
+      </label>
     {/each}
   </div>
-  {#if !song}<label class="check"><input type="checkbox" bind:checked={compilation} /> {t('tag.compilation')}</label
-    >{/if}
+  {#if !song}<label class="check">
+      <input type="checkbox" bind:checked={compilation} />
+      {t('tag.compilation')}
+    </label>{/if}
   <label class="field">{t('tag.cover')}<input type="file" accept="image/*" bind:files={covers} /></label>
-  {#if songs.some(({ cover_hash }) => cover_hash)}<label class="check"
-      ><input type="checkbox" bind:checked={dropCover} /> {t('edit.drop_cover')}</label
-    >{/if}
+  {#if songs.some(({ cover_hash }) => cover_hash)}<label class="check">
+      <input type="checkbox" bind:checked={dropCover} />
+      {t('edit.drop_cover')}
+    </label>{/if}
   {#if song}
-    <label class="field"
-      >{t('edit.lyrics')}<textarea class="input" dir="auto" rows="4" disabled={storedLyrics === null} bind:value={text}
-      ></textarea></label
-    >
+    <label class="field">
+      {t('edit.lyrics')}<textarea class="input" dir="auto" rows="4" disabled={storedLyrics === null} bind:value={text}
+      ></textarea>
+    </label>
   {/if}
 </Dialog>
 

@@ -66,14 +66,17 @@
   <hr />
   <button role="menuitem" onclick={() => withTarget(editLabel, edit)}><Pencil size={18} /> {editLabel}</button>
   {#if !('songs' in item)}
-    <button role="menuitem" onclick={() => openDialog(import('./ReplaceDialog.svelte'), { song: songs[0] })}
-      ><FileUp size={18} /> {t('edit.replace')}</button
-    >
-    <button role="menuitem" onclick={() => openDialog(import('./AlternatesDialog.svelte'), { song: songs[0] })}
-      ><Files size={18} /> {t('alternates.title')}</button
-    >
+    <button role="menuitem" onclick={() => openDialog(import('./ReplaceDialog.svelte'), { song: songs[0] })}>
+      <FileUp size={18} />
+      {t('edit.replace')}
+    </button>
+    <button role="menuitem" onclick={() => openDialog(import('./AlternatesDialog.svelte'), { song: songs[0] })}>
+      <Files size={18} />
+      {t('alternates.title')}
+    </button>
   {/if}
-  <button role="menuitem" onclick={() => withTarget(t('removed.action'), askToRemove)}
-    ><Trash size={18} /> {t('removed.action')}</button
-  >
+  <button role="menuitem" onclick={() => withTarget(t('removed.action'), askToRemove)}>
+    <Trash size={18} />
+    {t('removed.action')}
+  </button>
 {/if}

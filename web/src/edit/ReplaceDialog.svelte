@@ -46,17 +46,13 @@
 
 <Dialog title={t('edit.replace')} action={t('edit.replace.button')} {run}>
   <p>{t('edit.replace.about', { title: song.title })}</p>
-  <label class="field"
-    >{t('edit.replace.file')}<input
-      type="file"
-      accept="audio/*,{audioExtensions.join(',')}"
-      required
-      bind:files
-    /></label
-  >
+  <label class="field">
+    {t('edit.replace.file')}<input type="file" accept="audio/*,{audioExtensions.join(',')}" required bind:files />
+  </label>
   {#if share !== null}<progress max="1" value={share} aria-label={t('upload.outcome.sending')}></progress>{/if}
-  {#if song.generation}<button type="button" class="button" onclick={() => attempt(revert)}>{t('edit.revert')}</button
-    >{/if}
+  {#if song.generation}<button type="button" class="button" onclick={() => attempt(revert)}>
+      {t('edit.revert')}
+    </button>{/if}
 </Dialog>
 
 <style>

@@ -23,8 +23,8 @@
   {#if nodes.length > 0}
     <span class="toolbar">
       {#each nodes as { url, name, away }, index (index)}
-        {@const isFirst = name && nodes.findIndex((one) => one.name === name) === index}
-        <button type="button" class="button" class:primary={index === 0 && !away} onclick={() => open(url)}>
+        {const isFirst = $derived(name && nodes.findIndex((one) => one.name === name) === index)}
+        <button type="button" class={['button', { primary: index === 0 && !away }]} onclick={() => open(url)}>
           {t(away ? 'failover.continue.away' : 'failover.continue', { name: isFirst ? name : new URL(url).host })}
         </button>
       {/each}

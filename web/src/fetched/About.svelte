@@ -21,7 +21,7 @@
 <div class="about" style:--attribution-gap={biography ? '12px' : '32px'}>
   {#if biography}
     <Section title={t('fetched.about')}>
-      <div {id} class:collapsed={long && !expanded}>
+      <div {id} class={{ collapsed: long && !expanded }}>
         <div lang={biography.language} bind:clientHeight={height}>
           {#each biography.text.split(/\n+/) as paragraph, index (index)}<p>{paragraph}</p>{/each}
         </div>

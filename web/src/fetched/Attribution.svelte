@@ -40,8 +40,8 @@
   <div bind:this={root} class="attribution muted">
     <div>
       {#each credits as { part, source } (part)}
-        {@const href = linkOf(source)}
-        {@const terms = joined(source.author, source.licence)}
+        {const href = $derived(linkOf(source))}
+        {const terms = $derived(joined(source.author, source.licence))}
         <p>
           {t(`fetched.credit.${part}`)}
           {#if href}<a {href} target="_blank" rel="noreferrer">{source.name}</a>{:else}{source.name}{/if}

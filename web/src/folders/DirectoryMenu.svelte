@@ -18,11 +18,14 @@
   {#snippet button()}<Ellipsis size={20} />{/snippet}
   {#snippet heading()}<strong class="cut">{directory.name}</strong>{/snippet}
   {#if context}
-    <button role="menuitem" onclick={() => playDirectory(directory)}><Play size={18} /> {t('album.play_button')}</button
-    >
-    <button role="menuitem" onclick={() => playDirectory(directory, true)}
-      ><Shuffle size={18} /> {t('album.shuffle')}</button
-    >
+    <button role="menuitem" onclick={() => playDirectory(directory)}>
+      <Play size={18} />
+      {t('album.play_button')}
+    </button>
+    <button role="menuitem" onclick={() => playDirectory(directory, true)}>
+      <Shuffle size={18} />
+      {t('album.shuffle')}
+    </button>
   {/if}
   <SongsItems songs={() => songsBelow(directory)} name={directory.name} />
   {#if directory.album_id}

@@ -25,10 +25,10 @@
   </span>
   <span class="names">
     <a class="cut" href="folder/{directory.id}" title={label ?? directory.name}>{label ?? directory.name}</a>
-    <span class="muted cut"
-      ><Folder size={13} />
-      {details?.song_count ? joined(songCount(details.song_count), span(details.duration_ms)) : ''}</span
-    >
+    <span class="muted cut">
+      <Folder size={13} />
+      {details?.song_count ? joined(songCount(details.song_count), span(details.duration_ms)) : ''}
+    </span>
   </span>
   {#if details}<DirectoryMenu directory={details} context />{/if}
 </div>

@@ -67,11 +67,11 @@
   {run}
 >
   {#if !report}<p>{t('import.about')}</p>{/if}
-  <div class="drop" class:over>
+  <div class={['drop', { over }]}>
     <span dir="auto">{name || t('import.drop')}</span>
-    <button type="button" class="button" disabled={step === 'importing'} onclick={() => input.click()}
-      >{t(name ? 'import.choose_another' : 'import.choose')}</button
-    >
+    <button type="button" class="button" disabled={step === 'importing'} onclick={() => input.click()}>
+      {t(name ? 'import.choose_another' : 'import.choose')}
+    </button>
     <input bind:this={input} type="file" hidden aria-label={t('import.choose')} onchange={picked} />
   </div>
   {#if step === 'checking' || step === 'importing'}

@@ -32,12 +32,13 @@
         class="chip"
         aria-pressed={choices.rest === verdict}
         onclick={() => (choices.rest = choices.rest === verdict ? undefined : verdict)}
-        >{t(`import.${verdict}_all`)}</button
       >
+        {t(`import.${verdict}_all`)}
+      </button>
     {/each}
   </div>
   {#each matches.slice(0, shown) as { name, candidates, codes = [] }, index (index)}
-    {@const options = [...codes.map((code, at) => [code, candidates[at]]), ['refuse', t('import.refuse')]]}
+    {const options = $derived([...codes.map((code, at) => [code, candidates[at]]), ['refuse', t('import.refuse')]])}
     <fieldset>
       <legend><bdi>{name}</bdi></legend>
       {#each choices.rest ? options : [...options, ['', t('import.undecided')]] as [value = '', label] (value)}

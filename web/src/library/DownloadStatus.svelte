@@ -14,9 +14,9 @@
 {#if songs.some(({ id }) => kept.isMissing(id))}
   <p class="toolbar muted">
     {joined(t('kept.progress', { n: here, of: songs.length }), !connection.reachable && t('kept.waits'))}
-    {#if connection.reachable && !kept.running}<button class="chip" onclick={() => kept.resume()}
-        >{t('state.retry')}</button
-      >{/if}
+    {#if connection.reachable && !kept.running}<button class="chip" onclick={() => kept.resume()}>
+        {t('state.retry')}
+      </button>{/if}
   </p>
 {/if}
 

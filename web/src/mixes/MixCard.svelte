@@ -17,7 +17,7 @@
 
 <li>
   <a href="mix/{encodeURIComponent(mix.id)}">
-    <div class="covers" class:four={covers.length > 1}>
+    <div class={['covers', { four: covers.length > 1 }]}>
       {#each covers as { id, cover_hash, album_id, artist_id } (id)}
         <Cover
           song={cover_hash ? id : null}

@@ -89,18 +89,18 @@
       {#each legend as { mark, text } (mark)}<li><i data-mark={mark}></i>{text}</li>{/each}
     </ul>
   {/if}
-  <svg {viewBox} class:narrow role="img" aria-label={t('network.ring', { n: nodes.length })}>
+  <svg {viewBox} class={{ narrow }} role="img" aria-label={t('network.ring', { n: nodes.length })}>
     <marker id={arrow} viewBox="0 0 6 6" refX="5" refY="3" markerWidth="6" markerHeight="6" markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0 6 3 0 6z" /></marker>
     <circle class="track" r={radius} />
     {#each Array.from({ length: 64 }) as _, tick (tick)}
-      {@const inner = onCircle((tick / 64) * 2 * Math.PI, tick % 16 === 0 ? 90 : 94)}
-      {@const outer = onCircle((tick / 64) * 2 * Math.PI, 97)}
+      {const inner = $derived(onCircle((tick / 64) * 2 * Math.PI, tick % 16 === 0 ? 90 : 94))}
+      {const outer = $derived(onCircle((tick / 64) * 2 * Math.PI, 97))}
       <line class="tick" x1={inner.x} y1={inner.y} x2={outer.x} y2={outer.y} />
     {/each}
     {#each ranges as { bits, from, to, inLast } (bits)}
-      {@const gap = Math.min(0.015, (to - from) / 4)}
-      {@const label = onCircle((from + to) / 2, bucketRadius - 12)}
-      <path class="bucket" class:last={inLast} d={arc(from + gap, to - gap, bucketRadius)}><title>{t('buckets.bits', { n: bits })}</title></path>
+      {const gap = $derived(Math.min(0.015, (to - from) / 4))}
+      {const label = $derived(onCircle((from + to) / 2, bucketRadius - 12))}
+      <path class={['bucket', { last: inLast }]} d={arc(from + gap, to - gap, bucketRadius)}><title>{t('buckets.bits', { n: bits })}</title></path>
       {#if to - from > 0.09}<text x={label.x} y={label.y + 3} text-anchor="middle">{bits}</text>{/if}
     {/each}
     {#if keyAt && !lookup}
@@ -109,18 +109,18 @@
       {/each}
     {/if}
     {#each sources.filter((source) => source.bytes_per_second > 0) as source (source.node)}
-      {@const [from, to] = [beside(source.node), beside(self)]}
-      {#if from && to}<path class="feed" class:cache={!source.replica} stroke-width={1 + (2.5 * source.bytes_per_second) / fastest} d={chord(to, from)} />{/if}
+      {const [from, to] = $derived([beside(source.node), beside(self)])}
+      {#if from && to}<path class={['feed', { cache: !source.replica }]} stroke-width={1 + (2.5 * source.bytes_per_second) / fastest} d={chord(to, from)} />{/if}
     {/each}
     {#each hops as hop (hop)}
-      {@const [from, to] = [beside(hop.told_by ?? self), beside(hop.id)]}
+      {const [from, to] = $derived([beside(hop.told_by ?? self), beside(hop.id)])}
       {#if from && to}
-        <path class="hop {hop.state}" class:referred={hop.told_by} d={chord(from, to)} marker-end="url(#{arrow})" style:animation-delay="{0.6 * (hop.hop - 1)}s" />
+        <path class={['hop', hop.state, { referred: hop.told_by }]} d={chord(from, to)} marker-end="url(#{arrow})" style:animation-delay="{0.6 * (hop.hop - 1)}s" />
       {/if}
     {/each}
     {#each placed as { node, at, share } (node.id)}
-      {@const aside = involved.length > 0 && node.id !== self && !involved.includes(node.id)}
-      <g class="node {node.state}" class:aside class:holder={holders.includes(node.id)} transform="translate({at.x} {at.y}) scale({scale})">
+      {const aside = $derived(involved.length > 0 && node.id !== self && !involved.includes(node.id))}
+      <g class={['node', node.state, { aside, holder: holders.includes(node.id) }]} transform="translate({at.x} {at.y}) scale({scale})">
         {#if node.state === 'live'}<circle class="pulse" r="9" />{/if}
         <circle class="body" r="9" />
         {#if share !== null}<circle class="fill" r="9" pathLength="1" stroke-dasharray="{share} 1" transform="rotate(-90)" />{/if}
@@ -129,10 +129,9 @@
         <title>{shownName(node)} · {t(`network.state.${standing(node)}`)}</title>
       </g>
       {#if labelled}
-        {@const label = onCircle(at.angle, radius + (radial ? 5 + 11 * scale : 18))}
-        {@const degrees = radial ? (at.angle * 180) / Math.PI + (label.x > 0 ? -90 : 90) : 0}
-        <text transform="translate({label.x} {label.y}) rotate({degrees})" y="3" text-anchor={anchor(label.x)} class:aside class:faded={node.state === 'dead'}
-          class:own={node.id === self}>{short(shownName(node))}</text>
+        {const label = $derived(onCircle(at.angle, radius + (radial ? 5 + 11 * scale : 18)))}
+        {const degrees = $derived(radial ? (at.angle * 180) / Math.PI + (label.x > 0 ? -90 : 90) : 0)}
+        <text transform="translate({label.x} {label.y}) rotate({degrees})" y="3" text-anchor={anchor(label.x)} class={{ aside, faded: node.state === 'dead', own: node.id === self }}>{short(shownName(node))}</text>
       {/if}
     {/each}
     {#if keyAt}

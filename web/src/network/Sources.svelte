@@ -18,7 +18,7 @@
     )}
   </span>
 {:else}
-  <span class:muted={!feed.local}>{t(feed.local ? 'stored.local' : 'stored.idle')}</span>
+  <span class={{ muted: !feed.local }}>{t(feed.local ? 'stored.local' : 'stored.idle')}</span>
 {/each}
 {#if feed.waiting}<span class="waiting">{t('stored.waiting')}</span>{/if}
 

@@ -52,22 +52,23 @@
       detail={(app) => t('time.created', { date: date(app.created) })}
     >
       {#snippet actions(app)}
-        <button class="chip" aria-label={t('action.revoke_named', { name: app.label })} onclick={() => revokeApp(app)}
-          >{t('action.revoke')}</button
-        >
+        <button class="chip" aria-label={t('action.revoke_named', { name: app.label })} onclick={() => revokeApp(app)}>
+          {t('action.revoke')}
+        </button>
       {/snippet}
     </Records>
     <button
       class="button primary"
       onclick={() => openDialog(import('../account/AppPasswordDialog.svelte'), { oncreated: apps.load })}
-      >{t('apps.connect')}</button
     >
+      {t('apps.connect')}
+    </button>
   </Panel>
   <Scrobbling />
   <Panel title={t('sign_in.password')} about={t('password.about')}>
-    <button class="button" onclick={() => openDialog(import('../account/PasswordDialog.svelte'), {})}
-      >{t('password.change')}</button
-    >
+    <button class="button" onclick={() => openDialog(import('../account/PasswordDialog.svelte'), {})}>
+      {t('password.change')}
+    </button>
   </Panel>
   <Panel title={t('sessions.title')}>
     <Records
@@ -83,14 +84,15 @@
           class="chip"
           onclick={() =>
             attempt(() => (one.current ? session.logOut() : accounts.endSession(one.id).then(sessions.load)))}
-          >{t('account.log_out')}</button
         >
+          {t('account.log_out')}
+        </button>
       {/snippet}
     </Records>
     {#if (sessions.value?.length ?? 0) > 1}
-      <button class="button" onclick={() => attempt(() => accounts.endOtherSessions().then(sessions.load))}
-        >{t('sessions.end_others')}</button
-      >
+      <button class="button" onclick={() => attempt(() => accounts.endOtherSessions().then(sessions.load))}>
+        {t('sessions.end_others')}
+      </button>
     {/if}
   </Panel>
   <Panel title={t('share.title')}>
@@ -109,17 +111,19 @@
         <button
           class="chip"
           aria-label={t('action.revoke_named', { name: share.description })}
-          onclick={() => revokeShare(share)}>{t('action.revoke')}</button
+          onclick={() => revokeShare(share)}
         >
+          {t('action.revoke')}
+        </button>
       {/snippet}
     </Records>
   </Panel>
   <Panel title={t('account.data')} about={t('account.data.about')}>
     <div class="toolbar">
       <button class="button" onclick={() => saveFile('/me/export')}>{t('account.export')}</button>
-      <button class="button" onclick={() => openDialog(import('../importing/ImportDialog.svelte'), {})}
-        >{t('account.import')}</button
-      >
+      <button class="button" onclick={() => openDialog(import('../importing/ImportDialog.svelte'), {})}>
+        {t('account.import')}
+      </button>
     </div>
   </Panel>
 </div>

@@ -56,7 +56,7 @@
   <DownloadStatus {songs} />
   <States partial={album.partial} reason="row_limit" />
   {#each discs as disc (disc)}
-    {@const subtitle = songs.find((song) => (song.disc ?? 1) === disc)?.disc_subtitle}
+    {const subtitle = $derived(songs.find((song) => (song.disc ?? 1) === disc)?.disc_subtitle)}
     {#if discs.length > 1 || subtitle}<h2>{joined(t('album.disc', { n: disc }), subtitle)}</h2>{/if}
     <ol aria-label={album.title}>
       {#each songs as song, index (song.id)}

@@ -13,7 +13,7 @@
 
 <PageTitle title={t('certificate.title')} />
 <div class="text">
-  <p class="panel" class:good={!middleware.missing}>{t(middleware.missing ? 'settings.worker.off' : 'settings.worker.on')}</p>
+  <p class={['panel', { good: !middleware.missing }]}>{t(middleware.missing ? 'settings.worker.off' : 'settings.worker.on')}</p>
   <p>{t('certificate.why')}</p>
   {#await authorityIsThere() then there}
     {#if there}

@@ -80,7 +80,7 @@
 {#snippet later(load: () => Promise<{ default: Component }>)}
   {#await afterFirstView().then(() => withTexts(load())).catch(() => null) then part}{#if part}<part.default />{/if}{/await}
 {/snippet}
-<div class:reserved={session.mayUpload && knownPeople().length > 1}>{@render later(() => import('../people/WhoseMusic.svelte'))}</div>
+<div class={{ reserved: session.mayUpload && knownPeople().length > 1 }}>{@render later(() => import('../people/WhoseMusic.svelte'))}</div>
 {#if isNewcomer()}<Lazy load={() => import('../welcome/Welcome.svelte')} />{/if}
 {#if queueElsewhere()}<Lazy load={() => import('../personal/ContinueQueue.svelte')} />{/if}
 

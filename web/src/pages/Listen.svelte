@@ -41,18 +41,18 @@
 </script>
 
 {#if answer.value && !refusal}
-  {@const { session, song } = answer.value}
+  {const { session, song } = $derived(answer.value)}
   <Hero song={song?.cover_hash ? song.id : null} version={song?.cover_hash} seed={song?.album_id ?? host}>
     <span class="muted">{t('together.people', { n: session.participants.length })}</span>
     <PageTitle {title} inline />
     {#if song}<p class="clamp">{joined(song.title, song.artist)}</p>{/if}
     <div class="toolbar">
-      <button class="button primary" disabled={!together} onclick={() => join(true)}
-        ><Headphones size={18} />{t('together.listen')}</button
-      >
-      <button class="button" disabled={!together} onclick={() => join(false)}
-        ><ListPlus size={18} />{t('together.only_add')}</button
-      >
+      <button class="button primary" disabled={!together} onclick={() => join(true)}>
+        <Headphones size={18} />{t('together.listen')}
+      </button>
+      <button class="button" disabled={!together} onclick={() => join(false)}>
+        <ListPlus size={18} />{t('together.only_add')}
+      </button>
     </div>
   </Hero>
   <p class="muted">{t('together.invitation.about')}</p>

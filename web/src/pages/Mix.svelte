@@ -42,9 +42,9 @@
 {#snippet skeleton()}<SkeletonRows />{/snippet}
 {#snippet remedy()}<a class="button" href="./">{t('mix.all')}</a>{/snippet}
 {#if mix}
-  {@const { songs, user } = mix}
-  {@const context = mixContext(mix)}
-  {@const cover = songs.find((song) => song.cover_hash)}
+  {const { songs, user } = $derived(mix)}
+  {const context = $derived(mixContext(mix))}
+  {const cover = $derived(songs.find((song) => song.cover_hash))}
   <Hero song={cover?.id ?? null} version={cover?.cover_hash} seed={id}>
     <PageTitle title={mixTitle(mix)} inline />
     <p>{mixReason(mix)}</p>
@@ -55,9 +55,9 @@
   </Hero>
   <div class="toolbar">
     <button class="button small" disabled={saving} onclick={() => save(mix)}>{t('mix.save')}</button>
-    {#if user}<a class="chip" href={pageOf(user)}
-        ><span class="cut">{t('people.music', { name: nameOf(user) })}</span></a
-      >{/if}
+    {#if user}<a class="chip" href={pageOf(user)}>
+        <span class="cut">{t('people.music', { name: nameOf(user) })}</span>
+      </a>{/if}
   </div>
   <ol aria-label={mixTitle(mix)}>
     {#each songs as song, index (index)}

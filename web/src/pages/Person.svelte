@@ -39,26 +39,26 @@
 
 {#snippet skeleton()}<SkeletonGrid count={6} />{/snippet}
 {#if answer.value}
-  {@const { name } = answer.value}
-  <PageTitle title={name}
-    >{#if name !== user}<p class="muted">{t('people.user', { user })}</p>{/if}</PageTitle
-  >
+  {const { name } = $derived(answer.value)}
+  <PageTitle title={name}>
+    {#if name !== user}<p class="muted">{t('people.user', { user })}</p>{/if}
+  </PageTitle>
   {#if opened}
-    {@const { items, total } = answer.value[opened]}
+    {const { items, total } = $derived(answer.value[opened])}
     <Section
       title={t(`people.${opened}`, {
         name,
         count: total > items.length ? t('people.first', { n: items.length, total }) : total,
       })}
     >
-      <Grid
-        >{#each items as album (album.id)}<AlbumCard {album} />{/each}</Grid
-      >
+      <Grid>
+        {#each items as album (album.id)}<AlbumCard {album} />{/each}
+      </Grid>
     </Section>
   {:else}
     <AlbumRow title={t('home.newest')} albums={recent} href="albums?added_by={escaped}" />
     {#each comparisons as part (part)}
-      {@const { items, total } = answer.value[part]}
+      {const { items, total } = $derived(answer.value[part])}
       <AlbumRow
         title={t(`people.${part}`, { name, count: total })}
         albums={row(items)}
@@ -67,9 +67,9 @@
     {/each}
     {#if playlists.length > 0}
       <Section title={t('people.playlists')}>
-        <Grid
-          >{#each playlists as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid
-        >
+        <Grid>
+          {#each playlists as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}
+        </Grid>
       </Section>
     {/if}
     <States empty={allPlaylists.settled && recent.length + playlists.length + answer.value.shared.total === 0} />

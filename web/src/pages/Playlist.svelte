@@ -183,25 +183,31 @@
           aria-pressed={editing}
           aria-label={t('playlist.edit_songs')}
           title={t('playlist.edit_songs')}
-          onclick={() => (editing = !editing)}><ListChecks size={21} /></button
+          onclick={() => (editing = !editing)}
         >
+          <ListChecks size={21} />
+        </button>
       {/snippet}
-      <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/m3u`)}
-        ><FileDown size={18} /> {t('playlist.export')}</button
-      >
+      <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/m3u`)}>
+        <FileDown size={18} />
+        {t('playlist.export')}
+      </button>
       {#if playlist.smart}
-        <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/nsp`)}
-          ><FileDown size={18} /> {t('smart.export')}</button
-        >
+        <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/nsp`)}>
+          <FileDown size={18} />
+          {t('smart.export')}
+        </button>
       {/if}
       {#if playlist.owned && playlist.smart}
-        <button role="menuitem" onclick={() => go(`/playlist/${id}/rules`)}
-          ><Pencil size={18} /> {t('smart.edit')}</button
-        >
+        <button role="menuitem" onclick={() => go(`/playlist/${id}/rules`)}>
+          <Pencil size={18} />
+          {t('smart.edit')}
+        </button>
       {:else if playlist.owned}
-        <button role="menuitem" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), { playlist })}
-          ><Pencil size={18} /> {t('playlist.edit')}</button
-        >
+        <button role="menuitem" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), { playlist })}>
+          <Pencil size={18} />
+          {t('playlist.edit')}
+        </button>
       {/if}
       {#if playlist.editable}
         <button role="menuitem" onclick={() => openDialog(import('../playlists/RemovalsDialog.svelte'), { id })}>
@@ -210,8 +216,10 @@
         </button>
       {/if}
       {#if playlist.owned || session.isAdmin}
-        <button role="menuitem" onclick={() => deleteIt(playlist.name)}><Trash size={18} /> {t('action.delete')}</button
-        >
+        <button role="menuitem" onclick={() => deleteIt(playlist.name)}>
+          <Trash size={18} />
+          {t('action.delete')}
+        </button>
       {/if}
     </SongsActions>
   </Hero>

@@ -35,9 +35,10 @@
 
 <PageTitle title={t('nav.playlists')}>
   <div class="toolbar">
-    <button class="button primary" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), {})}
-      ><Plus size={18} /> {t('playlist.new')}</button
-    >
+    <button class="button primary" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), {})}>
+      <Plus size={18} />
+      {t('playlist.new')}
+    </button>
     <a class="button" href="playlist/new-smart">{t('smart.new')}</a>
     <button class="button" onclick={() => input.click()}>{t('playlist.import')}</button>
     <input
@@ -66,9 +67,9 @@
   {/each}
 </div>
 {#snippet skeleton()}<SkeletonGrid count={6} />{/snippet}
-<Grid
-  >{#each answer.value ?? [] as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid
->
+<Grid>
+  {#each answer.value ?? [] as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}
+</Grid>
 <States
   loading={!answer.value}
   error={answer.error}

@@ -83,7 +83,7 @@
   </PageTitle>
   {@render choices()}
   {#if kind === 'songs'}
-    {@const songs = pager.items as Song[]}
+    {const songs = $derived(pager.items as Song[])}
     <VirtualList
       items={order === 'recent' ? withDays(songs, lastPlayed) : songs}
       rowHeight={60}
@@ -100,7 +100,7 @@
   {:else}
     <Grid>
       {#each pager.items as item, index (index)}
-        {@const time = order === 'recent' && lastPlayed(item)}
+        {const time = $derived(order === 'recent' && lastPlayed(item))}
         <div class={kind}>
           {#if kind === 'albums'}<AlbumCard album={item as Album} />{:else}<ArtistCard artist={item as Artist} />{/if}
           {#if time}<time class="muted" datetime={time}>{dayName(time)}</time>{/if}

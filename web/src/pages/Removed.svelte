@@ -33,23 +33,25 @@
 {#snippet skeleton()}<SkeletonRows count={4} />{/snippet}
 <ol aria-label={t('nav.removed')}>
   {#each songs as song (song.id)}
-    {@const album = albumOf(song)}
+    {const album = $derived(albumOf(song))}
     <li class="toolbar">
-      <span class="names"
-        ><span class="cut">{song.title}</span><span class="cut muted"
-          >{joined(song.artist, song.album, song.removed && date(song.removed))}</span
-        ></span
-      >
+      <span class="names">
+        <span class="cut">{song.title}</span><span class="cut muted">
+          {joined(song.artist, song.album, song.removed && date(song.removed))}
+        </span>
+      </span>
       {#if album.length > 1 && album[0] === song}
-        <button class="chip" onclick={() => attempt(() => bringBack(album, song.album))}
-          >{t('removed.restore_album')}</button
-        >
+        <button class="chip" onclick={() => attempt(() => bringBack(album, song.album))}>
+          {t('removed.restore_album')}
+        </button>
       {/if}
       <button
         class="chip"
         aria-label="{t('removed.restore')} {song.title}"
-        onclick={() => attempt(() => bringBack([song], song.title))}>{t('removed.restore')}</button
+        onclick={() => attempt(() => bringBack([song], song.title))}
       >
+        {t('removed.restore')}
+      </button>
     </li>
   {/each}
 </ol>

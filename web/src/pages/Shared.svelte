@@ -58,7 +58,7 @@
   <header><Brand /></header>
   <main>
     {#if answer.value}
-      {@const { title, description, owner, owner_name, expires } = answer.value}
+      {const { title, description, owner, owner_name, expires } = $derived(answer.value)}
       <Hero
         song={pictured?.id ?? null}
         version={pictured?.cover_hash}
@@ -100,8 +100,10 @@
                 href={withQuery(`api/v1/shared/songs/${song.id}/audio`, { token, download: 1 })}
                 download
                 title={t('song.download')}
-                aria-label="{t('song.download')}: {song.title}"><Save size={18} /></a
+                aria-label="{t('song.download')}: {song.title}"
               >
+                <Save size={18} />
+              </a>
             {/snippet}
           </SongRow>
         {/snippet}

@@ -61,23 +61,15 @@
 
 <Entrance title={t('sign_up.button')}>
   {#if invitation.value}
-    {@const host = invitation.value.invited_by_name ?? invitation.value.invited_by}
+    {const host = $derived(invitation.value.invited_by_name ?? invitation.value.invited_by)}
     <p>{host ? t('sign_up.invited_by', { name: host }) : t('sign_up.welcome')}</p>
     <form onsubmit={submit}>
-      <label class="field"
-        >{t('sign_up.name')}
-        <input
-          class="input"
-          name="name"
-          autocomplete="name"
-          dir="auto"
-          maxlength="64"
-          required
-          bind:value={name}
-        /></label
-      >
-      <label class="field"
-        >{t('sign_in.user')}
+      <label class="field">
+        {t('sign_up.name')}
+        <input class="input" name="name" autocomplete="name" dir="auto" maxlength="64" required bind:value={name} />
+      </label>
+      <label class="field">
+        {t('sign_in.user')}
         <input
           class="input"
           name="username"
@@ -85,8 +77,8 @@
           autocapitalize="off"
           required
           bind:value={() => user, (text) => (typedUser = text)}
-        /></label
-      >
+        />
+      </label>
       <NewPassword bind:value={password} />
       {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
       <button class="button primary" disabled={busy}>{t('sign_up.button')}</button>

@@ -36,7 +36,7 @@
 <div class="panel">
   <Records {answer} nothing={t('station.none')} name={({ name }) => name} detail={hostOf}>
     {#snippet actions(one)}
-      {@const on = station.current?.id === one.id && station.playing}
+      {const on = $derived(station.current?.id === one.id && station.playing)}
       <button
         class="icon"
         aria-label={t('album.play', { title: one.name })}

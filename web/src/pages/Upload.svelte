@@ -56,7 +56,7 @@
 {#if !session.mayUpload}
   <p class="panel">{t('upload.not_allowed')}</p>
 {:else}
-  <div class="drop" class:over class:small={uploads.all.length > 0}>
+  <div class={['drop', { over, small: uploads.all.length > 0 }]}>
     {#if uploads.all.length === 0}<Up size={36} strokeWidth={1.4} />{/if}
     <p class="big">{t('upload.drop')}</p>
     {#if uploads.all.length === 0}<p class="muted">{t('upload.formats')}</p>{/if}

@@ -16,14 +16,14 @@
   <section aria-label={t('shown.hits')}>
     <h2>{t('shown.hits')}</h2>
     {#if hits.artists.length > 0}
-      <Grid row small
-        >{#each hits.artists as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid
-      >
+      <Grid row small>
+        {#each hits.artists as artist (artist.id)}<ArtistCard {artist} />{/each}
+      </Grid>
     {/if}
     {#if hits.albums.length > 0}
-      <Grid row small
-        >{#each hits.albums as album (album.id)}<AlbumCard {album} />{/each}</Grid
-      >
+      <Grid row small>
+        {#each hits.albums as album (album.id)}<AlbumCard {album} />{/each}
+      </Grid>
     {/if}
     <ol>
       {#each hits.songs as song (song.id)}

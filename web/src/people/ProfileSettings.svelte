@@ -70,8 +70,7 @@
         dir="auto"
         rows="3"
         maxlength="500"
-        bind:value={() => genres, (text) => (drafts.skipped_genres = text)}
-      ></textarea>
+        bind:value={() => genres, (text) => (drafts.skipped_genres = text)}></textarea>
     </label>
     <div class="toolbar">
       <button class="button" onclick={() => save('skipped_genres', listIn(genres))}>{t('action.save')}</button>

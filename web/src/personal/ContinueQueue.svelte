@@ -12,8 +12,9 @@
 {#if queue}
   <section aria-label={t('queue.elsewhere')}>
     <p>
-      <span class="cut">{joined(movementFirst(queue.songs[queue.current].title), clock(queue.position_ms / 1000))}</span
-      >
+      <span class="cut">
+        {joined(movementFirst(queue.songs[queue.current].title), clock(queue.position_ms / 1000))}
+      </span>
       <span class="muted">{joined(t('queue.elsewhere'), queue.client.replace(/ #\w+$/, ''))}</span>
     </p>
     <button class="button small primary" onclick={() => continueElsewhere(queue)}>{t('queue.continue')}</button>

@@ -13,8 +13,7 @@
 </script>
 
 <button
-  class:icon={!item}
-  class:on
+  class={{ icon: !item, on }}
   role={item ? 'menuitem' : undefined}
   aria-label={label}
   title={item ? undefined : label}

@@ -15,12 +15,13 @@
   {#each [1, 2, 3, 4, 5] as n (n)}
     <button
       role="menuitemradio"
-      class:lit={n <= rating}
+      class={{ lit: n <= rating }}
       aria-checked={n === rating}
       aria-label={t('rating.stars', { n })}
       onclick={() => annotations.rate(kind, id, n === rating ? 0 : n)}
-      ><Star size={18} fill={n <= rating ? 'currentColor' : 'none'} /></button
     >
+      <Star size={18} fill={n <= rating ? 'currentColor' : 'none'} />
+    </button>
   {/each}
 </div>
 

@@ -34,11 +34,11 @@
   {#if link}
     <CopyField label={t('share.link')} value={link} qr />
   {:else if !off}
-    <label class="field"
-      >{t('share.expires')}
+    <label class="field">
+      {t('share.expires')}
       <select class="input" bind:value={days}>
         {#each choices as n (n)}<option value={n}>{n ? t('share.days', { n }) : t('share.never')}</option>{/each}
-      </select></label
-    >
+      </select>
+    </label>
   {/if}
 </Dialog>

@@ -74,12 +74,14 @@
       })}
     </p>
     {#if fresh.length > 0}
-      <label class="check"
-        ><input type="radio" name="duplicates" value={true} bind:group={skip} /> {t('playlist.skip_duplicates')}</label
-      >
-      <label class="check"
-        ><input type="radio" name="duplicates" value={false} bind:group={skip} /> {t('playlist.add_all')}</label
-      >
+      <label class="check">
+        <input type="radio" name="duplicates" value={true} bind:group={skip} />
+        {t('playlist.skip_duplicates')}
+      </label>
+      <label class="check">
+        <input type="radio" name="duplicates" value={false} bind:group={skip} />
+        {t('playlist.add_all')}
+      </label>
     {/if}
   {:else}
     <!-- The list takes the focus while it loads, since the field would open a phone's keyboard. -->
@@ -100,8 +102,8 @@
       </ul>
     {/if}
     <States loading={!answer.value && editable.length === 0} error={answer.error} retry={answer.load} {skeleton} />
-    <label class="field"
-      >{t('playlist.new_name')}
+    <label class="field">
+      {t('playlist.new_name')}
       <input
         class="input"
         dir="auto"
@@ -109,8 +111,8 @@
         maxlength="200"
         bind:value={name}
         oninput={() => (target = '')}
-      /></label
-    >
+      />
+    </label>
   {/if}
 </Dialog>
 

@@ -103,15 +103,14 @@
 <!-- svelte-ignore a11y_no_static_element_interactions -->
 <div
   bind:this={list}
-  class="list"
-  class:editing
+  class={['list', { editing }]}
   onpointermove={(event) => follow(event.clientY)}
   onpointerup={drop}
   onpointercancel={() => (drag = null)}
 >
   <VirtualList items={entries} {rowHeight} {label}>
     {#snippet row({ id, song, added_by }: PlaylistEntry, index: number)}
-      <div class="entry" class:lifted={selected.has(id) || drag?.ids.has(id)}>
+      <div class={['entry', { lifted: selected.has(id) || drag?.ids.has(id) }]}>
         <label class="check tool">
           <input
             type="checkbox"
@@ -133,8 +132,10 @@
             aria-label={t('playlist.move', { title: song.title })}
             title={t('playlist.move.how')}
             onpointerdown={(event) => grab(event, index)}
-            onkeydown={(event) => moveByKey(event, index)}><Grip size={18} /></button
+            onkeydown={(event) => moveByKey(event, index)}
           >
+            <Grip size={18} />
+          </button>
         {/if}
       </div>
     {/snippet}

@@ -12,10 +12,9 @@
 <a href="playlist/{playlist.id}">
   <Cover {playlist} song={playlist.cover_song} seed={playlist.id} size={220} />
   <span class="name cut">{playlist.name}</span>
-  <span class="muted cut"
-    >{detail ??
-      joined(nameOf(playlist.owner), playlist.smart && t('smart.badge'), songCount(playlist.song_count))}</span
-  >
+  <span class="muted cut">
+    {detail ?? joined(nameOf(playlist.owner), playlist.smart && t('smart.badge'), songCount(playlist.song_count))}
+  </span>
 </a>
 
 <style>

@@ -26,17 +26,17 @@
   action={t(playlist ? 'action.save' : 'action.create')}
   {run}
 >
-  <label class="field"
-    >{t('playlist.name')}<input class="input" dir="auto" required maxlength="200" bind:value={details.name} /></label
-  >
-  <label class="field"
-    >{t('playlist.comment')}<input class="input" dir="auto" maxlength="1000" bind:value={details.comment} /></label
-  >
-  <label class="field"
-    >{t('playlist.visibility')}
+  <label class="field">
+    {t('playlist.name')}<input class="input" dir="auto" required maxlength="200" bind:value={details.name} />
+  </label>
+  <label class="field">
+    {t('playlist.comment')}<input class="input" dir="auto" maxlength="1000" bind:value={details.comment} />
+  </label>
+  <label class="field">
+    {t('playlist.visibility')}
     <select class="input" bind:value={details.visibility}>
       {#each visibilities as one (one)}<option value={one}>{t(`playlist.${one}`)}</option>{/each}
-    </select></label
-  >
+    </select>
+  </label>
   <p class="muted">{t(`playlist.${details.visibility}.about`)}</p>
 </Dialog>

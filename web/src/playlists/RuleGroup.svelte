@@ -30,37 +30,38 @@
   }
 </script>
 
-<div class="group" class:nested={depth > 1}>
+<div class={['group', { nested: depth > 1 }]}>
   <select class="input match" aria-label={t('smart.match')} bind:value={group.match}>
     <option value="all">{t('smart.match.all')}</option>
     <option value="any">{t('smart.match.any')}</option>
   </select>
   <div class="group" bind:this={list}>
     {#each group.rules as rule, index (rule)}
-      {@const kind = 'match' in rule ? 'group' : 'rule'}
+      {const kind = $derived('match' in rule ? 'group' : 'rule')}
       <div class="rule {kind}-row" role="group" aria-label={t(`smart.${kind}`, { n: index + 1 })}>
         {#if 'match' in rule}
           <RuleGroup bind:group={group.rules[index] as Group} {playlists} depth={depth + 1} />
         {:else}
           <RuleRow bind:rule={group.rules[index] as Condition} {playlists} />
         {/if}
-        <button type="button" class="icon" aria-label={t(`smart.remove_${kind}`)} onclick={() => remove(index)}
-          ><X size={18} /></button
-        >
+        <button type="button" class="icon" aria-label={t(`smart.remove_${kind}`)} onclick={() => remove(index)}>
+          <X size={18} />
+        </button>
       </div>
     {/each}
   </div>
   <div class="toolbar">
-    <button type="button" class="button small" bind:this={addRule} onclick={() => add(newCondition('genre'))}
-      >{t('smart.add_rule')}</button
-    >
+    <button type="button" class="button small" bind:this={addRule} onclick={() => add(newCondition('genre'))}>
+      {t('smart.add_rule')}
+    </button>
     {#if depth < groupDepthMax}
       <button
         type="button"
         class="button small"
         onclick={() => add({ match: group.match === 'all' ? 'any' : 'all', rules: [newCondition('genre')] })}
-        >{t('smart.add_group')}</button
       >
+        {t('smart.add_group')}
+      </button>
     {/if}
   </div>
 </div>

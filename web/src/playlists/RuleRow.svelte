@@ -37,14 +37,14 @@
       {/each}
     </select>
   {:else if input === 'days'}
-    <label
-      ><input class="input" type="number" required min="0" max="100000" bind:value={rule.value} />
-      {t('smart.days')}</label
-    >
+    <label>
+      <input class="input" type="number" required min="0" max="100000" bind:value={rule.value} />
+      {t('smart.days')}
+    </label>
   {:else if input === 'text'}
     <input class="input" dir="auto" required maxlength="1000" aria-label={t('smart.value')} bind:value={rule.value} />
   {:else if input !== 'none'}
-    {@const step = input === 'number' ? 'any' : undefined}
+    {const step = $derived(input === 'number' ? 'any' : undefined)}
     {#key input}
       <input class="input" type={input} {step} required aria-label={t('smart.value')} bind:value={rule.value} />
       {#if rule.operator === 'inTheRange'}

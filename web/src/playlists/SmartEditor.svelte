@@ -57,31 +57,31 @@
     {#if !stored}
       <div class="toolbar" role="group" aria-label={t('smart.templates')}>
         {#each Object.keys(templates) as Template[] as template (template)}
-          <button type="button" class="chip" onclick={() => startFrom(template)}
-            >{t(`smart.template.${template}`)}</button
-          >
+          <button type="button" class="chip" onclick={() => startFrom(template)}>
+            {t(`smart.template.${template}`)}
+          </button>
         {/each}
       </div>
     {/if}
-    <label class="field"
-      >{t('playlist.name')}<input class="input" dir="auto" required maxlength="200" bind:value={details.name} /></label
-    >
+    <label class="field">
+      {t('playlist.name')}<input class="input" dir="auto" required maxlength="200" bind:value={details.name} />
+    </label>
     <!-- On a narrow screen the preview itself is far below the rules. -->
     <p class="summary cut" aria-hidden="true">{t('smart.preview')}: {summary}</p>
     <h2>{t('smart.rules')}</h2>
     <RuleGroup bind:group={draft.root} {playlists} />
     <h2>{t('smart.order')}</h2>
     <SmartOrder bind:draft />
-    <label class="field"
-      >{t('playlist.comment')}<input class="input" dir="auto" maxlength="1000" bind:value={details.comment} /></label
-    >
-    <label class="field"
-      >{t('playlist.visibility')}
+    <label class="field">
+      {t('playlist.comment')}<input class="input" dir="auto" maxlength="1000" bind:value={details.comment} />
+    </label>
+    <label class="field">
+      {t('playlist.visibility')}
       <select class="input" bind:value={details.visibility}>
         <option value="private">{t('playlist.private')}</option>
         <option value="shared">{t('playlist.shared')}</option>
-      </select></label
-    >
+      </select>
+    </label>
     <p class="muted">{t(details.visibility === 'private' ? 'playlist.private.about' : 'smart.shared.about')}</p>
     {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
     <div class="toolbar">

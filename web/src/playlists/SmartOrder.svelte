@@ -24,13 +24,13 @@
 <div class="keys" bind:this={keys}>
   {#each draft.sort as key, index (key)}
     <div class="row">
-      <label class="field"
-        >{t(index === 0 ? 'smart.sort' : 'smart.sort.then')}
+      <label class="field">
+        {t(index === 0 ? 'smart.sort' : 'smart.sort.then')}
         <select class="input" bind:value={key.field}>
           <option value="random">{t('smart.random')}</option>
           <FieldOptions without="playlist" />
-        </select></label
-      >
+        </select>
+      </label>
       {#if key.field !== 'random'}
         <select class="input" aria-label={t('smart.direction')} bind:value={key.descending}>
           <option value={false}>{t('smart.ascending')}</option>
@@ -42,46 +42,51 @@
           type="button"
           class="icon"
           aria-label={t('smart.sort.remove')}
-          onclick={() => edit(() => draft.sort.splice(index, 1))}><X size={18} /></button
+          onclick={() => edit(() => draft.sort.splice(index, 1))}
         >
+          <X size={18} />
+        </button>
       {/if}
     </div>
   {/each}
 </div>
 {#if random}
-  <label class="field"
-    >{t('smart.reshuffle')}
+  <label class="field">
+    {t('smart.reshuffle')}
     <select class="input" bind:value={draft.refreshDelay}>
       {#each delays as delay (delay)}<option value={delay}>{t(`smart.reshuffle.${delay}`)}</option>{/each}
       {#if !delays.some((delay) => delay === imported)}<option value={imported}>{imported}</option>{/if}
-    </select></label
-  >
+    </select>
+  </label>
 {:else if draft.sort.length < sortKeysMax}
   <div>
     <button
       type="button"
       class="button small"
-      onclick={() => edit(() => draft.sort.push({ field: 'title', descending: false }))}>{t('smart.sort.add')}</button
+      onclick={() => edit(() => draft.sort.push({ field: 'title', descending: false }))}
     >
+      {t('smart.sort.add')}
+    </button>
   </div>
 {/if}
 <div class="row">
-  <label class="field"
-    >{t('smart.limit')}
+  <label class="field">
+    {t('smart.limit')}
     <input
       class="input"
       type="number"
       min="1"
       max={draft.unit === 'limitPercent' ? 100 : undefined}
       bind:value={draft.limit}
-    /></label
-  >
+    />
+  </label>
   <select class="input" aria-label={t('smart.limit.unit')} bind:value={draft.unit}>
     <option value="limit">{t('smart.limit.songs')}</option>
     <option value="limitPercent">{t('smart.limit.percent')}</option>
   </select>
-  <label class="field">{t('smart.offset')}<input class="input" type="number" min="0" bind:value={draft.offset} /></label
-  >
+  <label class="field">
+    {t('smart.offset')}<input class="input" type="number" min="0" bind:value={draft.offset} />
+  </label>
 </div>
 
 <style>

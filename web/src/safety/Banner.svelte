@@ -41,8 +41,10 @@
       class="icon"
       aria-label={t('safety.banner.dismiss')}
       title={t('safety.banner.dismiss')}
-      onclick={() => dismissed.set(alerts())}><X size={18} /></button
+      onclick={() => dismissed.set(alerts())}
     >
+      <X size={18} />
+    </button>
   </aside>
 {/if}
 

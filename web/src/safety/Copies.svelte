@@ -61,7 +61,7 @@
 </script>
 
 <Records answer={report} name={(row) => row.name} detail={(row) => row.detail}>
-  {#snippet actions({ label, bad })}<span class:bad>{label}</span>{/snippet}
+  {#snippet actions({ label, bad })}<span class={{ bad }}>{label}</span>{/snippet}
 </Records>
 <div><button class="button small" onclick={countAgain}>{t('copies.again')}</button></div>
 

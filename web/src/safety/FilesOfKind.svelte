@@ -36,7 +36,7 @@
   <div id="{kind}-{folder.id}">
     <Limited items={list.albums} first={5} key={(album) => album.directory}>
       {#snippet item({ directory, command, files })}
-        {@const album = directory || folder.path}
+        {const album = $derived(directory || folder.path)}
         <Fold title={album} detail={t('folders.files', { n: files.length })} open={unfolded}>
           {#if kind !== 'changed'}{@render remedy(command)}{/if}
           <Limited items={files} first={12} key={(file) => file.path_base32} list>

@@ -68,7 +68,7 @@
       {#each ['damaged', 'changed', 'deleted'] as const as kind (kind)}
         {#if folder[kind]}
           <dt>{t(`files.${kind}`)}</dt>
-          <dd class:problem={kind === 'damaged'}>
+          <dd class={{ problem: kind === 'damaged' }}>
             {joined(
               t('folders.files', { n: folder[kind] }),
               kind === 'deleted' && status && deletedState(folder, status),

@@ -56,14 +56,14 @@
 </script>
 
 {#if controls?.can_change}
-  {@const { testing, paused, browsable } = controls}
-  {@const hasBackup = paused !== undefined && !folder.causes?.includes('no_other_node')}
+  {const { testing, paused, browsable } = $derived(controls)}
+  {const hasBackup = $derived(paused !== undefined && !folder.causes?.includes('no_other_node'))}
   {#if hasBackup}
     <div>
-      <button class="button small" disabled={testing} onclick={() => act(verifyFolder(folder.id))}
-        >{t('folders.test.run')}</button
-      >
-      <p role="status" class:problem={outcome?.result === 'failed'}>
+      <button class="button small" disabled={testing} onclick={() => act(verifyFolder(folder.id))}>
+        {t('folders.test.run')}
+      </button>
+      <p role="status" class={{ problem: outcome?.result === 'failed' }}>
         {#if testing}{t('folders.test.running')}{:else if outcome}{testOutcome(outcome)}{/if}
       </p>
     </div>

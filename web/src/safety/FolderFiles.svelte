@@ -40,7 +40,7 @@
   {#if changes.error || !changes.value}
     <States loading error={changes.error} retry={changes.load} {skeleton} />
   {:else}
-    {@const { can_accept, ...lists } = changes.value}
+    {const { can_accept, ...lists } = $derived(changes.value)}
     {#each kinds.filter((kind) => lists[kind].count > 0) as kind (kind)}
       <FilesOfKind
         {kind}

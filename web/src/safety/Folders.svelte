@@ -42,8 +42,9 @@
 
 <Section title={t('folders.title')}>
   {#snippet action()}
-    {#if hasLocal()}<button class="button small" disabled={rescanning} onclick={rescan}>{t('folders.rescan')}</button
-      >{/if}
+    {#if hasLocal()}<button class="button small" disabled={rescanning} onclick={rescan}>
+        {t('folders.rescan')}
+      </button>{/if}
   {/snippet}
   <div>
     {#each folders as folder (`${folder.node}/${folder.id}`)}

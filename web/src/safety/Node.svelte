@@ -33,7 +33,7 @@
   {#if !node.stores}
     <p class="muted">{t('nodes.no_replicas')}</p>
   {:else if used !== undefined && total}
-    {@const share = used / total}
+    {const share = $derived(used / total)}
     <Bar role="meter" label={t('doctor.disk')} {share} {caption} tone={share < nearlyFull ? 'neutral' : 'warning'} />
   {:else if caption}
     <p class="muted">{caption}</p>

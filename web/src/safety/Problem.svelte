@@ -28,7 +28,7 @@
   const listed = $derived(filesOf(finding, folders));
 </script>
 
-<li class="panel {severity}" class:minor>
+<li class={['panel', severity, { minor }]}>
   <div>
     <header>
       <h3>{title ? serverText(title) : checkName(finding)}</h3>

@@ -39,13 +39,14 @@
   </div>
   {#if check.report}
     <button
-      class="icon"
-      class:running={check.running}
+      class={['icon', { running: check.running }]}
       aria-label={t('doctor.again')}
       title={t('doctor.again')}
       aria-disabled={check.running}
-      onclick={() => check.running || check.run()}><RefreshCw size={20} /></button
+      onclick={() => check.running || check.run()}
     >
+      <RefreshCw size={20} />
+    </button>
   {/if}
 </section>
 

@@ -31,16 +31,16 @@
     <p>{t('scrobbling.approve')}</p>
     <a href={approval.url} target="_blank" rel="noreferrer">{t('scrobbling.open_lastfm')}</a>
   {:else if !needsLink}
-    <label class="field"
-      >{t('scrobbling.token')}<input
+    <label class="field">
+      {t('scrobbling.token')}<input
         class="input"
         type="password"
         required
         maxlength="128"
         autocomplete="off"
         bind:value={token}
-      /></label
-    >
+      />
+    </label>
     <p class="muted">{t('scrobbling.token.where')}</p>
   {/if}
 </Dialog>

@@ -60,15 +60,18 @@
             class="chip"
             aria-label={t('scrobbling.connect_named', { name: one.name })}
             onclick={() => openDialog(import('./ConnectDialog.svelte'), { scrobbler: one, onconnected: changed })}
-            >{t('scrobbling.connect')}</button
           >
+            {t('scrobbling.connect')}
+          </button>
         {/if}
         {#if one.state === 'connected' || one.state === 'needs_reconnect'}
           <button
             class="chip"
             aria-label={t('scrobbling.disconnect_named', { name: one.name })}
-            onclick={() => remove(one)}>{t('scrobbling.disconnect')}</button
+            onclick={() => remove(one)}
           >
+            {t('scrobbling.disconnect')}
+          </button>
         {/if}
       {/snippet}
     </Records>

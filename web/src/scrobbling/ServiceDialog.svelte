@@ -28,21 +28,21 @@
   <p>{t('scrobbling.configure.why')}</p>
   <label class="field">{t('scrobbling.url')}<input class="input" type="url" maxlength="256" bind:value={url} /></label>
   {#if settings.service === 'lastfm'}
-    <label class="field"
-      >{t('scrobbling.approval_url')}<input class="input" type="url" maxlength="256" bind:value={approvalUrl} /></label
-    >
-    <label class="field"
-      >{t('scrobbling.key')}<input class="input" maxlength="128" autocomplete="off" bind:value={key} /></label
-    >
-    <label class="field"
-      >{t('scrobbling.secret')}<input
+    <label class="field">
+      {t('scrobbling.approval_url')}<input class="input" type="url" maxlength="256" bind:value={approvalUrl} />
+    </label>
+    <label class="field">
+      {t('scrobbling.key')}<input class="input" maxlength="128" autocomplete="off" bind:value={key} />
+    </label>
+    <label class="field">
+      {t('scrobbling.secret')}<input
         class="input"
         type="password"
         maxlength="128"
         autocomplete="new-password"
         bind:value={secret}
-      /></label
-    >
+      />
+    </label>
     <p class="muted">{t(settings.has_api_key ? 'scrobbling.key.kept' : 'scrobbling.key.where')}</p>
   {:else if settings.contact !== undefined}
     <label class="field">{t('scrobbling.contact')}<input class="input" maxlength="128" bind:value={contact} /></label>

@@ -24,8 +24,9 @@
           class="chip"
           aria-label={t('scrobbling.configure_named', { name: one.name })}
           onclick={() => openDialog(import('./ServiceDialog.svelte'), { settings: one, onsaved: services.load })}
-          >{t('scrobbling.configure')}</button
         >
+          {t('scrobbling.configure')}
+        </button>
       {/snippet}
     </Records>
   </Panel>

@@ -22,9 +22,9 @@
 <p class="muted">{t('search.hint')}</p>
 {#if recentSearches().length > 0}
   <Section title={t('search.recent')}>
-    {#snippet action()}<button class="chip" aria-label={t('search.recent.clear')} onclick={forgetSearches}
-        >{t('queue.clear')}</button
-      >{/snippet}
+    {#snippet action()}<button class="chip" aria-label={t('search.recent.clear')} onclick={forgetSearches}>
+        {t('queue.clear')}
+      </button>{/snippet}
     <div class="toolbar">
       {#each recentSearches() as words (words)}
         <a class="chip" href="search?q={encodeURIComponent(words)}"><span class="cut">{words}</span></a>
@@ -34,9 +34,9 @@
 {/if}
 {#if artists.value?.items.length}
   <Section title={t('order.recent')}>
-    <Grid row small
-      >{#each artists.value.items as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid
-    >
+    <Grid row small>
+      {#each artists.value.items as artist (artist.id)}<ArtistCard {artist} />{/each}
+    </Grid>
   </Section>
 {/if}
 <FriendLinks />

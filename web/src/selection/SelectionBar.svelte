@@ -34,7 +34,7 @@
   </button>
 {/snippet}
 {#if songs.length > 0}
-  <div class="toolbar" class:docked={player.song} role="toolbar" aria-label={t('playlist.selection')}>
+  <div class={['toolbar', { docked: player.song }]} role="toolbar" aria-label={t('playlist.selection')}>
     <strong class="cut">{t('playlist.selected', { n: songs.length })}</strong>
     {#if onall}{@render action(CheckCheck, t('playlist.select_all'), onall)}{/if}
     {@render action(ListEnd, t('queue.add'), queue)}

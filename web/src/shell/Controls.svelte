@@ -15,7 +15,7 @@
   let { large = false }: { large?: boolean } = $props();
 </script>
 
-<div class:large>
+<div class={{ large }}>
   <button class="icon extra" aria-label={t('player.shuffle')} title={t('player.shuffle')} aria-pressed={player.queue.unshuffled !== null}
     disabled={!player.mayControl} onclick={() => player.toggleShuffle()}><Shuffle size={19} /></button>
   <button class="icon back" aria-label={t('player.previous')} title={t('player.previous')} disabled={!player.mayControl} onclick={() => player.previous()}>
@@ -31,7 +31,7 @@
   {/if}
   <button class="icon" aria-label={t('player.next')} title={t('player.next')} disabled={!player.mayControl} onclick={() => player.next()}>
     <SkipForward size={22} fill="currentColor" /></button>
-  <button class="icon extra" class:on={player.queue.repeat !== 'off'} aria-label={t(`player.repeat.${player.queue.repeat}`)}
+  <button class={['icon extra', { on: player.queue.repeat !== 'off' }]} aria-label={t(`player.repeat.${player.queue.repeat}`)}
     title={t(`player.repeat.${player.queue.repeat}`)} disabled={!player.mayControl} onclick={() => player.cycleRepeat()}>
     {#if player.queue.repeat === 'one'}<RepeatOne size={19} />{:else}<Repeat size={19} />{/if}</button>
 </div>

@@ -25,7 +25,7 @@
   let hue = $state<number | null>(null);
 </script>
 
-<section class="dock" class:shared={access.share} aria-label={t('player.label')} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}
+<section class={['dock', { shared: access.share }]} aria-label={t('player.label')} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}
   style:--share={player.durationS > 0 ? player.timeS / player.durationS : 0}>
   <div class="song" {@attach swipeable(skips)}>
     <button class="cover" aria-label={t('player.open')} onclick={onopen}>

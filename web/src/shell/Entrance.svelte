@@ -31,9 +31,9 @@
     {@render children()}
     <p class="toolbar">
       {#each Object.entries(languages) as [code, name] (code)}
-        <button class="chip" lang={code} aria-pressed={code === language()} onclick={() => choose(code as Language)}
-          >{name}</button
-        >
+        <button class="chip" lang={code} aria-pressed={code === language()} onclick={() => choose(code as Language)}>
+          {name}
+        </button>
       {/each}
     </p>
   </main>

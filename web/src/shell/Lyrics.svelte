@@ -45,11 +45,12 @@
 <div class="lyrics">
   {#if lines.length > 0}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <ol bind:this={list} tabindex="0" aria-label={t('player.tab.lyrics')} class:synced={shown?.synced}>
+    <ol bind:this={list} tabindex="0" aria-label={t('player.tab.lyrics')} class={{ synced: shown?.synced }}>
       {#each lines as { start_ms, text }, index (index)}
         <li dir="auto" aria-current={index === active || undefined}>
-          {#if start_ms !== null && text}<button onclick={() => player.seek(start_ms / 1000)}>{text}</button
-            >{:else}{text}{/if}
+          {#if start_ms !== null && text}<button onclick={() => player.seek(start_ms / 1000)}>
+              {text}
+            </button>{:else}{text}{/if}
         </li>
       {/each}
     </ol>

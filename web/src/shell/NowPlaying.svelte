@@ -51,7 +51,7 @@
   });
 </script>
 
-<dialog bind:this={dialog} tabindex="-1" class:compact class:split={tab} aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
+<dialog bind:this={dialog} tabindex="-1" class={{ compact, split: tab }} aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
   <header>
     <button class="icon" aria-label={t('player.close')} onclick={() => dialog.close()}><ChevronDown size={26} /></button>
     {#if player.context && !access.share}

@@ -124,19 +124,18 @@
 <ol bind:this={list} aria-label={t('queue.label')} style:height="{topOf(entries.length)}px"
   onpointermove={(event) => follow(event.clientY)} onpointerup={drop} onpointercancel={() => (drag = null)}>
   {#each entries.slice(from + shown.first, from + shown.last) as entry, index (entry.key)}
-    {@const at = from + shown.first + index}
-    {@const playing = at === player.queue.index}
-    {@const moved = drag?.to === at ? at - indexOf(drag.key) : 0}
+    {const at = $derived(from + shown.first + index)}
+    {const playing = $derived(at === player.queue.index)}
+    {const moved = $derived(drag?.to === at ? at - indexOf(drag.key) : 0)}
     <li aria-setsize={entries.length} aria-posinset={at + 1} style:height="{rowHeight}px" style:top="{topOf(at)}px"
-      class:dim={at < player.queue.index || (!connection.reachable && !kept.has(entry.song.id))}
-      class:lifted={drag?.key === entry.key} class:before={moved < 0} class:after={moved > 0}>
+      class={{ dim: at < player.queue.index || (!connection.reachable && !kept.has(entry.song.id)), lifted: drag?.key === entry.key, before: moved < 0, after: moved > 0 }}>
       {#if headings.includes(at)}<h3>{t(`queue.part.${entry.origin ?? 'list'}`)}</h3>{/if}
       <span class="cover">
         <Cover song={entry.song.cover_hash ? entry.song.id : null} version={entry.song.cover_hash} seed={entry.song.album_id ?? entry.song.artist_id} size={42} --cover-radius="7px" />
         {#if playing}<span class="mark"><Playing paused={!player.playing} /></span>{/if}
       </span>
       <span class="names">
-        <button class="cut" class:playing aria-current={playing || undefined} onclick={() => player.playEntry(entry.key)}
+        <button class={['cut', { playing }]} aria-current={playing || undefined} onclick={() => player.playEntry(entry.key)}
           aria-label={t('song.play', { title: movementFirst(entry.song.title), artist: entry.song.artist })}>{movementFirst(entry.song.title)}</button>
         <span class="cut muted small">{#if entry.addedBy}<span>{t('together.added_by', { user: nameOf(entry.addedBy) })}</span>{' · '}{/if}{entry.song.artist}</span>
       </span>

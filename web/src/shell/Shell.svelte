@@ -62,13 +62,13 @@
 <a class="skip button" href="#main" onclick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>{t('nav.skip')}</a>
 <WindowTitle />
 <Sidebar />
-<div class="side" class:beside={queueShown}>
+<div class={['side', { beside: queueShown }]}>
   <TopBar />
   {#if live.parts}<live.parts.SessionBar />{/if}
   {#if !connection.reachable}<p class="offline" role="status">{#if later}<later.Unreachable />{/if}</p>
   {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
   {#if session.isAdmin}{#await afterFirstView().then(() => withTexts(import('../safety/Banner.svelte'))).catch(() => null) then banner}{#if banner}<banner.default />{/if}{/await}{/if}
-  <main id="main" tabindex="-1" class:docked={player.song || station.current}>{@render children()}{#if parts}<parts.PageSelection />{/if}</main>
+  <main id="main" tabindex="-1" class={{ docked: player.song || station.current }}>{@render children()}{#if parts}<parts.PageSelection />{/if}</main>
 </div>
 {#if parts && queueShown}<parts.QueuePanel onclose={() => (queueWanted = false)} />{/if}
 {#if station.current}<Lazy load={() => import('../stations/StationDock.svelte')} />

@@ -27,7 +27,7 @@
   {#each groups as group, index (index)}
     <ul>
       {#each group as place (place.path)}
-        {@const Icon = place.icon}
+        {const Icon = $derived(place.icon)}
         <li>
           <a href=".{place.path}" aria-current={isAt(place, current().path) ? 'page' : undefined}>
             <Icon size={19} strokeWidth={1.8} /> {t(place.label)}

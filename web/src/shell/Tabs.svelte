@@ -17,7 +17,7 @@
 
 <nav aria-label={t('nav.main')}>
   {#each tabs as place (place.label)}
-    {@const Icon = place.icon}
+    {const Icon = $derived(place.icon)}
     <a href=".{place.path}" aria-current={isAt(place, current().path) ? 'page' : undefined}>
       <Icon size={22} strokeWidth={1.8} /> <span class="cut">{t(place.label)}</span>
     </a>

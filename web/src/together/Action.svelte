@@ -25,12 +25,13 @@
 
 <button
   type="button"
-  class="button small"
-  class:primary
+  class={['button small', { primary }]}
   aria-label={label}
   aria-busy={busy}
-  onclick={(event) => click(event.currentTarget)}>{text}</button
+  onclick={(event) => click(event.currentTarget)}
 >
+  {text}
+</button>
 
 <style>
   [aria-busy='true'] {

@@ -11,12 +11,12 @@
 
 {#if together}
   <button
-    class="icon"
-    class:on={together.followed}
+    class={['icon', { on: together.followed }]}
     aria-label={t('devices.label')}
     title={t('devices.label')}
     aria-haspopup="dialog"
     onclick={() => openDialog(import('./DevicesDialog.svelte'), { together })}
-    ><Speaker size={22} strokeWidth={1.8} /></button
   >
+    <Speaker size={22} strokeWidth={1.8} />
+  </button>
 {/if}

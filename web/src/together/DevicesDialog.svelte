@@ -58,7 +58,7 @@
       </Row>
     {/if}
     {#each others as device (device.id)}
-      {@const name = together.nameOf(device)}
+      {const name = $derived(together.nameOf(device))}
       <Row Icon={iconOf(device)} {name} about={stateOf(device)} active={device.playing}>
         {#if !followed && hasMusic(device)}
           <Action
@@ -80,13 +80,13 @@
   {#if others.length === 0}<p class="muted">
       {t(together.presence.connected ? 'devices.none' : 'devices.disconnected')}
     </p>{/if}
-  <label class="field"
-    >{t('devices.name')}<input
+  <label class="field">
+    {t('devices.name')}<input
       class="input"
       value={together.presence.name}
       maxlength="40"
       onchange={({ currentTarget: field }) => (field.value = together.presence.name = rename(field.value))}
-    /></label
-  >
+    />
+  </label>
   <TogetherButton />
 </Dialog>

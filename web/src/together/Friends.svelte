@@ -53,16 +53,16 @@
       {/if}
       <Action text={t('together.end')} run={() => together.send({ action: 'end' })} />
     {:else}
-      {@const { host } = session}
+      {const { host } = $derived(session)}
       <Action text={t(listens ? 'together.only_add' : 'together.listen')} run={() => together.join(host, !listens)} />
       <Action text={t('together.leave')} run={() => together.leave()} />
     {/if}
   </div>
   {#if session?.open}
-    {@const { host, add_only } = session}
+    {const { host, add_only } = $derived(session)}
     <ul aria-label={t('together.participants')}>
       {#each session.participants as { user, device, online } (user)}
-        {@const doing = t(`together.state.${!online ? 'away' : device ? 'listening' : 'adding'}`)}
+        {const doing = $derived(t(`together.state.${!online ? 'away' : device ? 'listening' : 'adding'}`))}
         <Row
           Icon={device ? Headphones : ListPlus}
           name={nameOf(user)}

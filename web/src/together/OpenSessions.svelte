@@ -23,8 +23,10 @@
           <a
             class="button small"
             href="listen/{encodeURIComponent(host)}"
-            aria-label={t('together.join.named', { host: nameOf(host) })}>{t('together.join')}</a
+            aria-label={t('together.join.named', { host: nameOf(host) })}
           >
+            {t('together.join')}
+          </a>
         </Row>
       {/each}
     </ul>

@@ -14,7 +14,7 @@
 </script>
 
 <li>
-  <span class="badge" class:active><Icon size={20} /></span>
+  <span class={['badge', { active }]}><Icon size={20} /></span>
   <p><strong class="cut">{name}</strong><span class="muted">{about}</span></p>
   <span class="toolbar">{@render children()}</span>
 </li>

@@ -15,21 +15,24 @@
   const company = $derived(together?.followed && companyOf(together.followed));
 </script>
 
-<div class:urgent={status?.urgent} aria-live="polite">
+<div class={{ urgent: status?.urgent }} aria-live="polite">
   {#if status || company}
     <section aria-label={t('together.label')}>
       {#if company}<Users size={18} />{:else}<Speaker size={18} />{/if}
       <p>
         {#if company}
-          <button aria-haspopup="dialog" onclick={() => openDialog(import('./Friends.svelte'), { together: together! })}
-            >{company}<Chevron size={16} /></button
+          <button
+            aria-haspopup="dialog"
+            onclick={() => openDialog(import('./Friends.svelte'), { together: together! })}
           >
+            {company}<Chevron size={16} />
+          </button>
         {/if}
         {#if status}<span>{status.text}</span>{/if}
       </p>
       <span class="toolbar">
         {#each status?.actions ?? [] as { label, run } (label)}
-          <button class="button small" class:primary={status?.urgent} onclick={() => attempt(run)}>{label}</button>
+          <button class={['button small', { primary: status?.urgent }]} onclick={() => attempt(run)}>{label}</button>
         {/each}
         {#if company && !together?.followed?.isHost}
           <button class="button small" onclick={() => together!.leave()}>{t('together.leave')}</button>

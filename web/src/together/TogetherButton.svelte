@@ -17,8 +17,9 @@
       class="button small"
       aria-haspopup="dialog"
       onclick={() => openDialog(import('./Friends.svelte'), { together })}
-      ><Users size={16} />{t('together.title')}</button
     >
+      <Users size={16} />{t('together.title')}
+    </button>
   </div>
 {/if}
 

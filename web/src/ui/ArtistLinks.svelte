@@ -23,9 +23,10 @@
 
 {#if access.share}{song.artist}{:else}{#each credits as { id, name }, index (id)}{index > 0 ? ', ' : ''}<a
       href="artist/{id}"
-      ><Highlighted
+    >
+      <Highlighted
         text={credits.length > 1 ? name : song.artist}
         field="artist"
         highlights={credits.length > 1 ? highlightsIn(name) : song.highlights}
-      /></a
-    >{/each}{/if}
+      />
+    </a>{/each}{/if}

@@ -19,9 +19,9 @@
   <figcaption class="muted">{label}</figcaption>
   <div>
     <code bind:this={code} dir="ltr" translate="no">{command}</code>
-    <button type="button" class="icon" aria-label={t('action.copy')} title={t('action.copy')} onclick={copy}
-      ><Copy size={18} /></button
-    >
+    <button type="button" class="icon" aria-label={t('action.copy')} title={t('action.copy')} onclick={copy}>
+      <Copy size={18} />
+    </button>
   </div>
 </figure>
 

@@ -12,7 +12,7 @@
   }: { title: string; text: string; label: string; value: string; qr?: boolean } = $props();
 </script>
 
-<Dialog {title}
-  ><p>{text}</p>
-  <CopyField {label} {value} {qr} /></Dialog
->
+<Dialog {title}>
+  <p>{text}</p>
+  <CopyField {label} {value} {qr} />
+</Dialog>

@@ -23,16 +23,15 @@
 
 {#if qr}<QrCode {label} {value} />{/if}
 <div>
-  <label class="field"
-    >{label}<textarea
+  <label class="field">
+    {label}<textarea
       bind:this={input}
       class="input"
       rows={value.length > 24 ? 2 : 1}
       readonly
       {value}
-      onfocus={() => input.select()}
-    ></textarea></label
-  >
+      onfocus={() => input.select()}></textarea>
+  </label>
   <button type="button" class="button" onclick={copy}>{t('action.copy')}</button>
 </div>
 {#if !scopeIsInLabel && isLocalLink(value)}<p class="muted">{t('link.local')}</p>{/if}

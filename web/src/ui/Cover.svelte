@@ -54,7 +54,7 @@
   }
 </script>
 
-<div class="cover" class:round>
+<div class={['cover', { round }]}>
   {#if !loaded}
     <svg viewBox="0 0 100 100" preserveAspectRatio="xMidYMid slice" aria-hidden="true">
       <rect width="100" height="100" fill="oklch(0.36 0.07 {hue})" />
@@ -67,7 +67,7 @@
     </svg>
   {/if}
   {#if source && !failed}
-    <img src={source} alt="" width={size} height={size} loading={eager ? 'eager' : 'lazy'} decoding="async" class:loaded style:object-position={artist && '50% 15%'} onload={show}
+    <img src={source} alt="" width={size} height={size} loading={eager ? 'eager' : 'lazy'} decoding="async" class={{ loaded }} style:object-position={artist && '50% 15%'} onload={show}
       onerror={() => { refused = preferred; failed = true; onhue?.(hue); }} />
   {/if}
 </div>

@@ -48,9 +48,9 @@
     {@render children()}
     {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
     <div class="toolbar">
-      <button type="button" class="button" onclick={() => dialog.close()}
-        >{t(action ? 'action.cancel' : 'action.close')}</button
-      >
+      <button type="button" class="button" onclick={() => dialog.close()}>
+        {t(action ? 'action.cancel' : 'action.close')}
+      </button>
       {#if action}<button class="button primary" disabled={busy}>{action}</button>{/if}
     </div>
   </form>

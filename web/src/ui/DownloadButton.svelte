@@ -43,11 +43,12 @@
   <ExplainedItem icon={Icon} {label} {about} onclick={toggle} />
 {:else}
   <button
-    class="icon"
-    class:on={done}
+    class={['icon', { on: done }]}
     disabled={songs.length === 0}
     aria-label={label}
     title={about ? `${label}: ${about}` : label}
-    onclick={toggle}><Icon size={22} /></button
+    onclick={toggle}
   >
+    <Icon size={22} />
+  </button>
 {/if}

@@ -13,10 +13,10 @@
   let { name, detail, plain = false, children }: Props = $props();
 </script>
 
-<li class:plain>
-  <span class="names" class:long={detail.length > 100}
-    ><strong dir="auto">{name}</strong><span class="muted">{detail}</span></span
-  >{@render children?.()}
+<li class={{ plain }}>
+  <span class={['names', { long: detail.length > 100 }]}>
+    <strong dir="auto">{name}</strong><span class="muted">{detail}</span>
+  </span>{@render children?.()}
 </li>
 
 <style>

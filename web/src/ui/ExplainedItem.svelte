@@ -15,9 +15,9 @@
 
 <button role="menuitem" aria-describedby={about && id} {onclick}>
   <Icon size={18} />
-  <span
-    >{label}{#if about}<small {id} class="muted" aria-hidden="true">{about}</small>{/if}</span
-  >
+  <span>
+    {label}{#if about}<small {id} class="muted" aria-hidden="true">{about}</small>{/if}
+  </span>
 </button>
 
 <style>

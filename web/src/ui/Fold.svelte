@@ -19,10 +19,10 @@
 <details bind:open={shown} aria-label={title}>
   <summary>
     <span class="chevron"><ChevronRight size={18} /></span>
-    <span class="names"
-      ><strong dir="auto">{title}</strong>
-      {#if detail}<span class="muted">{detail}</span>{/if}</span
-    >
+    <span class="names">
+      <strong dir="auto">{title}</strong>
+      {#if detail}<span class="muted">{detail}</span>{/if}
+    </span>
   </summary>
   {#if shown}<div>{@render children()}</div>{/if}
 </details>

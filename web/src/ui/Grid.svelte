@@ -6,7 +6,7 @@
   let { row = false, small = false, children }: { row?: boolean; small?: boolean; children: Snippet } = $props();
 </script>
 
-<div class:row class:small>{@render children()}</div>
+<div class={{ row, small }}>{@render children()}</div>
 
 <style>
   div {

@@ -13,7 +13,7 @@
 {#await withTexts(load())}
   <States loading />
 {:then module}
-  {@const Page = module.default as Component<Values>}
+  {const Page = $derived(module.default as Component<Values>)}
   <Page {...values} />
 {:catch}
   <!-- Browsers remember a failed import, and an upgrade renames the files: only a reload helps. -->

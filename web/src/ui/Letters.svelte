@@ -41,8 +41,10 @@
       <button
         aria-pressed={letter === start}
         aria-label={letter ? undefined : t('letters.top')}
-        onclick={() => jump(letter)}>{letter || '#'}</button
+        onclick={() => jump(letter)}
       >
+        {letter || '#'}
+      </button>
     {/each}
   </div>
 {/if}

@@ -23,9 +23,9 @@
     {#each shown as one (key(one))}{@render item(one)}{/each}
   </svelte:element>
   {#if shown.length < items.length}
-    <button class="chip" onclick={() => (factor *= 5)}
-      >{t('action.show_more', { n: items.length - shown.length })}</button
-    >
+    <button class="chip" onclick={() => (factor *= 5)}>
+      {t('action.show_more', { n: items.length - shown.length })}
+    </button>
   {/if}
 </div>
 

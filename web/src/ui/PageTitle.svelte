@@ -24,7 +24,7 @@
   });
 </script>
 
-<div class:hidden class:inline>
+<div class={{ hidden, inline }}>
   <h1 bind:this={heading} class="clamp" tabindex="-1">{title}</h1>
   {@render children?.()}
 </div>

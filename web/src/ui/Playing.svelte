@@ -4,7 +4,7 @@
   let { paused }: { paused: boolean } = $props();
 </script>
 
-<span class:paused aria-hidden="true"><i></i><i></i><i></i></span>
+<span class={{ paused }} aria-hidden="true"><i></i><i></i><i></i></span>
 
 <style>
   span {

@@ -7,7 +7,7 @@
 
 <Grid {row}>
   {#each { length: count }, index (index)}
-    <div class="card" aria-hidden="true"><i class="picture" class:round></i><i></i><i class="short"></i></div>
+    <div class="card" aria-hidden="true"><i class={['picture', { round }]}></i><i></i><i class="short"></i></div>
   {/each}
 </Grid>
 

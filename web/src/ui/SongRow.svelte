@@ -48,7 +48,7 @@
   const unavailable = $derived((song.missing || song.removed || !connection.reachable) && !kept.has(song.id));
 </script>
 
-<div class="row" class:selected={selecting && selection.has(song.id)} class:current class:unavailable class:numbered={lead === 'track'}>
+<div class={['row', { selected: selecting && selection.has(song.id), current, unavailable, numbered: lead === 'track' }]}>
   <span class="lead">
     {#if selecting}
       <label class="check"><input type="checkbox" aria-label={t('playlist.select', { title: song.title })} checked={selection.has(song.id)} onchange={() => toggleSelected(song)} /></label>

@@ -18,8 +18,10 @@
           onclick={() => {
             dismiss(id);
             action.run();
-          }}>{action.label}</button
-        >{/each}
+          }}
+        >
+          {action.label}
+        </button>{/each}
     </p>
   {/each}
 </div>

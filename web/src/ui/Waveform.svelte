@@ -67,8 +67,7 @@
 </script>
 
 <div
-  class="wave"
-  class:plain={values.length === 0}
+  class={['wave', { plain: values.length === 0 }]}
   role="slider"
   tabindex="0"
   aria-label={t('player.seek')}

@@ -22,7 +22,7 @@
   }
 </script>
 
-<li class:bad>
+<li class={{ bad }}>
   <div class="names">
     {#if upload.song?.album_id && !upload.song.removed}<a class="cut" href="album/{upload.song.album_id}">{upload.song.title}</a>
     {:else}<span class="cut">{upload.song?.title ?? (upload.planned?.cut ? upload.planned.title : upload.file.name)}</span>{/if}
@@ -33,7 +33,7 @@
       <progress max="1" value={share} aria-label={t('upload.progress', { name: upload.file.name })}></progress>
       <span class="figures small muted">{share < 1 ? `${Math.floor(share * 100)} %` : t('upload.checking')}</span>
     {:else}
-      <span class="word" class:good class:bad class:warn={upload.needsAttention && !good && !bad}>
+      <span class={['word', { good, bad, warn: upload.needsAttention && !good && !bad }]}>
         {t(`upload.outcome.${upload.outcome}`)}{upload.outcome === 'added' && !upload.searchable ? ` · ${t('upload.not_searchable')}` : ''}</span>
     {/if}
   </div>

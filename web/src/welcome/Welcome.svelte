@@ -27,12 +27,12 @@
       <summary>{t('welcome.import')}</summary>
       <p class="muted">{t('welcome.import.how')}</p>
       <p class="toolbar">
-        <a class="button" href="https://www.spotify.com/account/privacy/" target="_blank" rel="noreferrer"
-          >{t('welcome.import.request')}</a
-        >
-        <button class="button primary" onclick={() => openDialog(import('../importing/ImportDialog.svelte'), {})}
-          >{t('welcome.import.file')}</button
-        >
+        <a class="button" href="https://www.spotify.com/account/privacy/" target="_blank" rel="noreferrer">
+          {t('welcome.import.request')}
+        </a>
+        <button class="button primary" onclick={() => openDialog(import('../importing/ImportDialog.svelte'), {})}>
+          {t('welcome.import.file')}
+        </button>
       </p>
     </details>
     {#if !isInstalled && !middleware.missing}

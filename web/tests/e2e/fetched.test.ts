@@ -20,7 +20,7 @@ const replies = createInterface({ input: standIns.stdout })[Symbol.asyncIterator
 /** Calls a method of `MetadataServices`. */
 async function services<T>(method: string, args: unknown[] = [], keywords = {}): Promise<T> {
   standIns.stdin.write(`${JSON.stringify([method, args, keywords])}\n`);
-  return JSON.parse((await replies.next()).value) as T;
+  return JSON.parse((await replies.next()).value!) as T;
 }
 
 const markup = '<img src=x onerror=alert(1)> & <b>more</b>';

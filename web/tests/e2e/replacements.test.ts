@@ -81,7 +81,7 @@ it('warns before another copy of a song is added to a playlist', async () => {
 it('goes on with the other copy of a queued song that is removed', async () => {
   // A playlist's page would read the replacement by itself.
   await page.goto(`${node.url}/album/${hers[0].album_id}/${hers[0].album_id}`);
-  await expect.poll(titles).toEqual(['Ebb', 'Rare', 'Flow']);
+  await expect.poll(() => titles()).toEqual(['Ebb', 'Rare', 'Flow']);
   await remove(hers);
   await button('Play Flow by The Tides').tap();
   await expect.poll(playingId).toBe(his[2].id);
@@ -93,7 +93,7 @@ it('greys out a song without a copy, and says why', async () => {
     [`playlist/${playlist.id}`, ['Ebb', 'Rare', 'Flow']],
   ] as const) {
     await page.goto(`${node.url}/${path}`);
-    await expect.poll(titles).toEqual(all);
+    await expect.poll(() => titles()).toEqual(all);
     expect(await titles('.row.unavailable')).toEqual(['Rare']);
   }
   // The page watches for the toast, which may be gone before this process looks.
@@ -128,7 +128,7 @@ it('downloads another copy of a song that cannot be read, and shows it on the ot
   const [first] = await addAlbum('Dunes', 'Sand', ['Grain']);
   const [second] = await addAlbum('The Dunes', 'Sand', ['Grain']);
   await page.goto(`${node.url}/album/${first.album_id}`);
-  await expect.poll(titles).toEqual(['Grain']);
+  await expect.poll(() => titles()).toEqual(['Grain']);
   await remove([first]);
   await button('Download').tap();
   await expect.poll(downloaded).toBe(1);

@@ -49,6 +49,6 @@ it('is not sent when it was cancelled between two attempts', async () => {
 
 it('takes the empty 200 of a proxy for a timeout, not for success', async () => {
   const request = { status: 200, response: null, upload: {}, open() {}, setRequestHeader() {}, getResponseHeader() {}, onload() {}, send: () => request.onload() };
-  vi.stubGlobal('XMLHttpRequest', vi.fn(() => request));
+  vi.stubGlobal('XMLHttpRequest', vi.fn(function () { return request; }));
   await expect(send('', fileOf(10), new URLSearchParams(), new AbortController().signal, () => {})).rejects.toMatchObject({ code: 'http_408' });
 });
