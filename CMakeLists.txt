@@ -1,18 +1,20 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(kadenza VERSION 0.9.0 LANGUAGES C CXX)
 
 if(NOT CMAKE_SIZEOF_VOID_P EQUAL 8)
   message(FATAL_ERROR "Kadenza needs a 64-bit system. On a Raspberry Pi, install the 64-bit edition of its OS.")
 endif()
 
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)  # Boost's own package files
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Kadenza needs GCC 16 or newer, and ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
+    "Make GCC 16 the `c++` on your PATH, or name it in CXX. Then delete ${CMAKE_BINARY_DIR} and try again.")
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 include(kadenza_options)
 include(kadenza_planted)
 include(kadenza_proto)
+include(kadenza_runtime)
 include(kadenza_targets)
 include(kadenza_tiers)
 include(kadenza_unity)

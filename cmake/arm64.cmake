@@ -1,4 +1,4 @@
-# Cross-compiles for arm64 with Debian's multiarch packages (scripts/setup arm64).
+# Cross-compiles for arm64 with Debian's multiarch packages (scripts/setup arm64) and the compiler of scripts/toolchain.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)

@@ -9,6 +9,8 @@ set(KADENZA_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize: 'address,un
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+# There are no modules, and a file that is scanned for them cannot be part of a unity build.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
@@ -40,22 +42,26 @@ endif()
 
 find_program(MOLD mold)
 if(MOLD AND NOT CMAKE_CROSSCOMPILING)
-  add_link_options(-fuse-ld=mold)
+  set(CMAKE_LINKER_TYPE MOLD)
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Wno-missing-field-initializers)
 # Only with the compilers that CI uses: a warning of another one must not stop somebody's installation.
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12\\.2|Clang 16)\\.")
-  add_compile_options(-Werror)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16\\.2|Clang 22)\\.")
+  set(CMAKE_COMPILE_WARNING_AS_ERROR ON)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # False alarms of GCC 12 inside coroutine frames and std::variant, std::optional, std::expected.
-  add_compile_options(-Wno-maybe-uninitialized -Wno-mismatched-new-delete -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds -Wno-dangling-pointer)
+  # False alarms inside std::optional.
+  add_compile_options(-Wno-maybe-uninitialized)
 endif()
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
-  # Clang 14 can do what <expected> of libstdc++ 12 needs, but does not say so.
-  add_compile_options(-Wno-builtin-macro-redefined -U__cpp_concepts -D__cpp_concepts=202002L)
+  # By itself Clang takes the standard library of the system's GCC, which may be older than the one on the PATH.
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc_folder)
+  set(KADENZA_GCC_OPTION --gcc-install-dir=${gcc_folder})
+  add_compile_options(${KADENZA_GCC_OPTION})
+  add_link_options(${KADENZA_GCC_OPTION})
 endif()
 
 if(KADENZA_SANITIZE)

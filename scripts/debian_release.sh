@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 # shellcheck shell=bash disable=SC2034
-# Sets `debian` to this system's major Debian version (empty on other systems) and `clang` to the Clang version to use.
+# Sets `debian` to this system's major Debian version (empty on other systems).
 debian=$(sed -nE 's/^([0-9]+)\..*/\1/p' /etc/debian_version 2>/dev/null) || debian=
-if [[ $debian == 12 ]]; then clang=16; else clang=19; fi

@@ -2,9 +2,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Runs clang-tidy on the C++ files added since the first release, and reports nothing in older files.
 
-Library headers would take most of its time. So the new files of a target are checked as one translation unit, the
-common headers are precompiled, and tidy_scope.cpp keeps the checks out of them. Results are cached by content in the
-user's cache folder, which all checkouts share.
+Library headers would take most of its time. So the new files of a target are checked as one translation unit, and the
+common headers are precompiled. Results are cached by content in the user's cache folder, which all checkouts share.
 """
 import argparse
 import dataclasses
@@ -14,7 +13,6 @@ import json
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -28,9 +26,8 @@ import headers  # noqa: E402
 
 BUILD = ROOT / "build/tidy-new"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kadenza-dev/tidy"
-TIDY = "clang-tidy-16"
-CLANG = "clang++-16"
-PLUGIN = BUILD / "tidy_scope.so"
+TIDY = "clang-tidy-22"
+CLANG = "clang++-22"
 PRECOMPILED = BUILD / "boost.pch"
 # Left to `scripts/lint --tidy`.
 CHECKS = ",".join([
@@ -44,7 +41,7 @@ CHECKS = ",".join([
 CHECKS_SOURCE = re.compile(r"^CHECKS = .*?^\S", re.MULTILINE | re.DOTALL)
 SCRIPT = ROOT / "scripts/tidy.py"
 # A change to one of these can bring a finding to any unit.
-SETTINGS = {ROOT / ".clang-tidy", SCRIPT, ROOT / "scripts/tidy_scope.cpp", ROOT / "cmake/kadenza_options.cmake"}
+SETTINGS = {ROOT / ".clang-tidy", SCRIPT, ROOT / "cmake/kadenza_options.cmake"}
 HEADERS_TARGET = "kadenza_headers_alone"
 FINDING = re.compile(r"^(?=\S.*:\d+:\d+: (?:error|warning): |error: )", re.MULTILINE)
 
@@ -65,9 +62,6 @@ class Unit:
         return any(text in file.read_text() for file in self.inputs())
 
 
-PLUGIN_UNIT = Unit("tidy_scope", ["-std=c++17", "-isystem/usr/lib/llvm-16/include"], [ROOT / "scripts/tidy_scope.cpp"])
-
-
 def output(*command: str | Path) -> str:
     return subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.PIPE, text=True).stdout
 
@@ -82,7 +76,7 @@ def configure() -> None:
 
 def units_of(new: set[Path]) -> dict[str, Unit]:
     """The unit of each target, which has no files if none of them is new."""
-    units = {PLUGIN_UNIT.target: PLUGIN_UNIT}
+    units: dict[str, Unit] = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
         words = shlex.split(entry["command"])
         end = words.index("-o")
@@ -151,7 +145,7 @@ def version() -> str:
 
 
 def cache_key(unit: Unit) -> str:
-    files = [Path(__file__).resolve(), *PLUGIN_UNIT.files, ROOT / ".clang-tidy", *sorted(unit.inputs())]
+    files = [Path(__file__).resolve(), ROOT / ".clang-tidy", *sorted(unit.inputs())]
     if unit.mentions('.pb.h"'):
         files += sorted((ROOT / "proto").glob("*.proto"))
     parts = [version(), *unit.flags, *(f"{file}\0{file.read_text()}" for file in files)]
@@ -166,7 +160,7 @@ def findings(unit: Unit, new: set[Path]) -> list[str]:
     if unit.mentions("<boost/asio"):
         flags += ["-include-pch", str(PRECOMPILED)]
     result = subprocess.run([TIDY, "--quiet", f"--config-file={ROOT}/.clang-tidy", f"--checks={CHECKS}",
-                             f"--load={PLUGIN}", f"--header-filter=/({names})$", source, "--", *flags],
+                             f"--header-filter=/({names})$", source, "--", *flags],
                             capture_output=True, text=True)
     reported = FINDING.split(result.stdout)[1:]
     # The header filter also lets through a finding in an older file that has a note in a new one.
@@ -177,8 +171,7 @@ def findings(unit: Unit, new: set[Path]) -> list[str]:
 
 
 def prepare(flags: list[str]) -> None:
-    """Builds the plugin and the precompiled header, and makes sure that a fault is still found with them."""
-    output(CLANG, *PLUGIN_UNIT.flags, "-shared", "-fPIC", *PLUGIN_UNIT.files, "-o", PLUGIN)
+    """Builds the precompiled header, and makes sure that a fault is still found with it."""
     output(CLANG, *flags, "-w", "-fpch-instantiate-templates", "-xc++-header", ROOT / "src/core/boost_pch.hpp",
            "-o", PRECOMPILED)
     faulty = (BUILD / "faulty.hpp").resolve()
@@ -198,9 +191,6 @@ def check(unit: Unit, new: set[Path]) -> list[str]:
 
 
 def main(files: list[Path], only_changed: bool) -> int:
-    if not shutil.which(TIDY):
-        print(f"clang-tidy: skipped, because other versions than Debian 12's {TIDY} judge the same code differently")
-        return 0
     new = set(source_files("c++", only_new=True))
     wanted = new & {file.resolve() for file in files} if files else new
     print(f"clang-tidy: {len(wanted)} files", flush=True)

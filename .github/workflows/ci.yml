@@ -18,9 +18,9 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     container:
-      image: debian:12
+      image: mambaorg/micromamba:debian12
       # The tests make network namespaces and mount small disks.
-      options: --privileged --init --shm-size 2g
+      options: --user root --privileged --init --shm-size 2g
     steps:
       - name: Install git, so that the checkout is a repository
         run: |
@@ -31,6 +31,10 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0  # without the last release, clang-tidy checks every unit
+      - name: Install GCC, CMake and Node.js
+        run: |
+          scripts/toolchain /opt/tools
+          echo /opt/tools/bin >>"$GITHUB_PATH"
       - run: .ci/run
 
   package:
@@ -38,9 +42,9 @@ jobs:
     needs: test
     runs-on: ubuntu-24.04
     container:
-      image: debian:12
+      image: mambaorg/micromamba:debian12
       # The packages are built and tried in Debian roots of their own.
-      options: --privileged --init
+      options: --user root --privileged --init
     steps:
       - name: Install git, so that the checkout is a repository
         run: |
@@ -50,6 +54,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - name: Install GCC, CMake and Node.js
+        run: |
+          scripts/toolchain /opt/tools
+          echo /opt/tools/bin >>"$GITHUB_PATH"
       - run: scripts/release
       - uses: actions/upload-artifact@v6
         with:

@@ -70,12 +70,12 @@ class System:
 
 
 def test_a_derivative_gets_the_packages_that_it_has_under_its_own_names(tmp_path):
-    offered = ["cmake", "libboost-json-dev", "libboost-json1.81-dev", "libboost-url1.81-dev", "libtag1-dev"]
+    offered = ["ccache", "libboost-json-dev", "libboost-json1.81-dev", "libboost-url1.81-dev", "libtag1-dev"]
     system = System(tmp_path, "trixie/sid", offered)
     result, [update, install] = system.set_up()
     assert result.returncode == 0 and update == ["update"]
     installed = [word for word in install[1:] if not word.startswith("-")]
-    assert installed == ["cmake", "libboost-json-dev", "libboost-url1.81-dev", "libtag1-dev"]
+    assert installed == ["ccache", "libboost-json-dev", "libboost-url1.81-dev", "libtag1-dev"]
     assert "apt lacks" in result.stderr and "libsqlitecpp-dev" in result.stderr
 
     system.set_installed(installed)
@@ -84,9 +84,29 @@ def test_a_derivative_gets_the_packages_that_it_has_under_its_own_names(tmp_path
 
 
 def test_on_debian_a_package_that_apt_lacks_is_an_error(tmp_path):
-    result, calls = System(tmp_path, "13.1", ["cmake"]).set_up()
+    result, calls = System(tmp_path, "13.1", ["ccache"]).set_up()
     assert result.returncode == 1 and calls == [["update"]]
     assert "libsqlitecpp-dev" in result.stderr and "main archive" in result.stderr
+
+
+@pytest.mark.parametrize("program, version, complaint", [
+    ("c++", "12", "GCC 16 or newer (found: 12)"),
+    ("cmake", "cmake version 4.3.9", "CMake 4.4 or newer (found: 4.3.9)"),
+    ("node", "v18.20.4", "Node.js 26 or newer (found: 18.20.4)"),
+    ("node", "", "Node.js 26 or newer (found: none)"),
+    ("cmake", "cmake version 4.10.0", None),
+    ("c++", "16", None),
+])
+def test_a_tool_that_is_too_old_is_named_before_anything_is_installed(tmp_path, program, version, complaint):
+    system = System(tmp_path, "trixie/sid", ["ccache"])
+    (tmp_path / "bin" / program).write_text(f"#!/bin/sh\necho {version}\n")
+    (tmp_path / "bin" / program).chmod(0o755)
+    result, calls = system.set_up()
+    if complaint:
+        assert result.returncode == 1 and calls == []
+        assert complaint in result.stderr and "scripts/toolchain" in result.stderr
+    else:
+        assert result.returncode == 0 and calls[-1][-1] == "ccache"
 
 
 def test_the_benchmarks_get_every_python_package_that_they_import(tmp_path):

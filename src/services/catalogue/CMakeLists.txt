@@ -1,4 +1,3 @@
-find_package(SQLiteCpp REQUIRED)
 find_package(ZLIB REQUIRED)
 pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(ICU_COLLATION REQUIRED IMPORTED_TARGET icu-i18n)
