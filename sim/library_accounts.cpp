@@ -144,7 +144,7 @@ Task<void> LibraryAccounts::update(Visit& visit, Person& person) {
     writes.push_back(visit.begin(person.label + ": password", *change.password, saw));
   } else if (choice == 1) {
     change.role = random_.chance(0.5) ? core::Role::kListener : core::Role::kUploader;
-    person.last_role = *change.role;
+    person.last_role = change.role;
     writes.push_back(visit.begin(person.label + ": role", std::string(to_string(*change.role)),
                                  std::string(to_string(account->role))));
   } else {

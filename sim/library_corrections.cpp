@@ -184,7 +184,7 @@ class CorrectionsRun {
         return name + (row.removed ? " is removed" : " has returned");
       const auto copies = std::ranges::count_if(world_.hosts(), [&](const LibraryHost& host) {
         return host.disk.holds(row.id) && core::sha256(*host.disk.audio(row.id)) == row.audio &&
-               std::ranges::find(track.files, *host.disk.audio(row.id)) != track.files.end();
+               std::ranges::contains(track.files, *host.disk.audio(row.id));
       });
       const bool freed = row.removed && retention_over_;
       if (freed ? copies != 0 : std::cmp_less(copies, world_.options().settings.replicas))

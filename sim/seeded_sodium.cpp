@@ -14,7 +14,8 @@ namespace {
 
 core::Random* sodium_source = nullptr;
 
-randombytes_implementation seeded_generator{
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): it is constinit
+constinit randombytes_implementation seeded_generator{
     .implementation_name = [] { return "simulated"; },
     .random = [] { return static_cast<std::uint32_t>(sodium_source->next()); },
     .stir = nullptr,

@@ -131,6 +131,7 @@ std::string Removal::text() const {
 }
 
 const Song& as_stored(const Song& song) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the result is a part of `song`
   return song.overlay ? song.overlay->record : song;
 }
 

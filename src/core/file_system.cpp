@@ -31,7 +31,7 @@ std::string unescaped_mount_point(std::string_view text) {
 bool FileSystem::is_remote() const {
   constexpr auto kTypes = std::to_array<std::string_view>(
       {"nfs", "nfs4", "cifs", "smb3", "9p", "ceph", "fuse.sshfs", "fuse.rclone", "fuse.glusterfs"});
-  return std::ranges::find(kTypes, type) != kTypes.end();
+  return std::ranges::contains(kTypes, type);
 }
 
 bool FileSystem::reports_all_changes() const {
@@ -44,7 +44,7 @@ bool FileSystem::lacks_permissions() const {
   // fuseblk is exFAT or NTFS through FUSE.
   constexpr auto kTypes =
       std::to_array<std::string_view>({"vfat", "msdos", "exfat", "ntfs", "fuseblk", "cifs", "smb3"});
-  return std::ranges::find(kTypes, type) != kTypes.end();
+  return std::ranges::contains(kTypes, type);
 }
 
 FileSystem find_file_system(std::string_view mounts, const std::filesystem::path& path) {

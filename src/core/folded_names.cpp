@@ -109,7 +109,7 @@ constexpr auto kPlaceholders = std::to_array<std::string_view>({"unknown",
                                                                 "albuminconnu"});
 
 bool is_among(std::string_view word, std::span<const std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 bool is_ascii_digit(char c) {

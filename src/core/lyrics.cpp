@@ -67,8 +67,7 @@ void add_timed_lines(std::string_view line, std::vector<Lyrics::Line>& lines) {
        end = line.find(']')) {
     const auto start = parse_timestamp(line.substr(1, end - 1));
     if (!start) break;
-    if (starts.size() < kLineRepeatsMax && std::ranges::find(starts, *start) == starts.end())
-      starts.push_back(*start);
+    if (starts.size() < kLineRepeatsMax && !std::ranges::contains(starts, *start)) starts.push_back(*start);
     line = trimmed(line.substr(end + 1));
   }
   const auto text = without_word_timestamps(line);

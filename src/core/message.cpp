@@ -9,9 +9,8 @@ namespace {
 /// Takes "N:" from the front.
 std::optional<std::size_t> take_count(std::string_view& rest) {
   std::size_t count = 0;
-  const char* const last = rest.data() + rest.size();
-  const auto [end, error] = std::from_chars(rest.data(), last, count);
-  if (error != std::errc() || end == last || *end != ':') return std::nullopt;
+  const auto [end, error] = std::from_chars(rest.begin(), rest.end(), count);
+  if (error != std::errc() || end == rest.end() || *end != ':') return std::nullopt;
   rest.remove_prefix(static_cast<std::size_t>(end - rest.data()) + 1);
   return count;
 }

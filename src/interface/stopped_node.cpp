@@ -134,7 +134,7 @@ std::vector<core::Message> start_problems(const std::filesystem::path& data) {
   if (!core::is_plausible(core::SystemClock().wall_now()))
     problems.push_back(core::message("clock_not_set", "This machine's clock is not set. Enable NTP."));
   const auto last = last_start_error(data);
-  if (last && std::ranges::find(problems, *last) == problems.end())
+  if (last && !std::ranges::contains(problems, *last))
     problems.push_back(core::message("last_start_failed", "The last start failed: {}", *last));
   return problems;
 }

@@ -38,7 +38,7 @@ core::Task<core::Result<std::vector<AlbumCover>>> first_albums(Environment& envi
   for (const auto& entry : playlist.entries) {
     const auto& song = entry.song;
     if (covers.size() == kCollageCandidatesMax) break;
-    if (!song.cover || std::ranges::find(covers, *song.cover, &AlbumCover::hash) != covers.end()) continue;
+    if (!song.cover || std::ranges::contains(covers, *song.cover, &AlbumCover::hash)) continue;
     const auto album = song.album_id();
     if (!album || albums.insert(groups->lead(*album)).second) covers.push_back({song.id, *song.cover});
   }

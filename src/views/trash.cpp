@@ -70,7 +70,7 @@ core::Result<std::vector<core::SongId>> trash_ids_in(const boost::json::object& 
   for (const auto& item : *list) {
     const auto id = core::SongId::parse(item.is_string() ? std::string_view(item.get_string()) : "");
     if (!id) return invalid;
-    if (std::ranges::find(ids, *id) == ids.end()) ids.push_back(*id);
+    if (!std::ranges::contains(ids, *id)) ids.push_back(*id);
   }
   return ids;
 }

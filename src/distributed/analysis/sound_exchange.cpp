@@ -51,8 +51,7 @@ void SoundExchange::serve(peers::Handlers& handlers) {
   handlers.add<v1::SoundsRequest>([this](const peers::Caller& caller, v1::SoundsRequest request) {
     // This node never reads the log of a caller that is no neighbour, so it would seem unread for ever.
     const auto neighbours = parts_.neighbours();
-    if (std::ranges::find(neighbours, caller.id, &kademlia::Contact::id) == neighbours.end())
-      request.clear_own_end();
+    if (!std::ranges::contains(neighbours, caller.id, &kademlia::Contact::id)) request.clear_own_end();
     return core::run_on(parts_.blocking,
                         [this, id = caller.id, request] { return sound_page(parts_.store, id, request); });
   });

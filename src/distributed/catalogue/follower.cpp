@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 
 #include "core/log.hpp"
@@ -53,7 +54,7 @@ core::Task<void> Follower::anti_entropy() {
   while (true) {
     co_await parts_.timers.sleep_until(parts_.clock.now() + kRandomComparisonEvery * until_next_comparison());
     auto live = parts_.directory.members();
-    std::erase_if(live, &placement::Candidate::silent);
+    std::erase_if(live, std::mem_fn(&placement::Candidate::silent));
     if (live.empty()) continue;
     const auto contact = live[parts_.random.below(live.size())].contact;
     const auto done = co_await parts_.reconciler.reconcile(contact, Reconciler::Direction::kBoth);

@@ -157,7 +157,7 @@ void Connectivity::use_connection(const core::NodeId& member, rpc::Socket socket
 std::vector<std::string> Connectivity::token_addresses() const {
   auto addresses = state_->parts.addresses();
   const auto add_public = [&](const std::optional<kademlia::Endpoint>& endpoint) {
-    if (endpoint && is_public(*endpoint) && std::ranges::find(addresses, endpoint->text()) == addresses.end())
+    if (endpoint && is_public(*endpoint) && !std::ranges::contains(addresses, endpoint->text()))
       addresses.insert(addresses.begin() + 1, endpoint->text());
   };
   add_public(state_->presence.record().verified);
@@ -168,7 +168,7 @@ std::vector<std::string> Connectivity::token_addresses() const {
         mapped.value_or(state_->presence.record().verified.value_or(state_->parts.kademlia.local()));
     const std::string named = state_->domain_name + ":" + std::to_string(outside.port);
     // After the two best, where a long list of interfaces cannot push it out.
-    if (std::ranges::find(addresses, named) == addresses.end())
+    if (!std::ranges::contains(addresses, named))
       addresses.insert(std::ranges::next(addresses.begin(), 2, addresses.end()), named);
   }
   const auto relays = state_->relay_client.connected();

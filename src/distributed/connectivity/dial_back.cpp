@@ -95,7 +95,7 @@ core::Task<std::vector<kademlia::Endpoint>> DialBack::endpoints_to_try(core::Nod
   // A caller whose connection we opened, or that is relayed, has no source address here.
   auto seen = observe(caller, request.port());
   if (!seen) seen = parts_.book.find(caller).value_or(AddressRecord{}).observed;
-  if (seen && std::ranges::find(endpoints, *seen) == endpoints.end()) endpoints.push_back(*seen);
+  if (seen && !std::ranges::contains(endpoints, *seen)) endpoints.push_back(*seen);
   const auto own = parts_.book.find(parts_.book.self()).value_or(AddressRecord{}).addresses;
   std::erase_if(endpoints, [&](const kademlia::Endpoint& endpoint) {
     const auto next_door = [&](const std::string& address) {

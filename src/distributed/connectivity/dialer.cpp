@@ -98,7 +98,7 @@ std::vector<std::string> Dialer::addresses_of(const kademlia::Contact& to,
   const auto own = parts_.book.find(parts_.book.self()).value_or(AddressRecord{}).addresses;
   std::vector<std::string> addresses;
   const auto add = [&](const std::string& address) {
-    if (std::ranges::find(addresses, address) == addresses.end()) addresses.push_back(address);
+    if (!std::ranges::contains(addresses, address)) addresses.push_back(address);
   };
   const auto last = parts_.peers.status(to.id).link;
   if (last && last->kind == rpc::Link::Kind::kDialled) add(last->endpoint.text());
@@ -106,7 +106,7 @@ std::vector<std::string> Dialer::addresses_of(const kademlia::Contact& to,
   if (record.verified) add(record.verified->text());
   for (const std::string& address : record.addresses) {
     // Two homes often give their nodes the same private address.
-    if (std::ranges::find(own, address) == own.end()) add(address);
+    if (!std::ranges::contains(own, address)) add(address);
   }
   // Without a relay, a node whose port has been forwarded since cannot tell us so.
   if (record.observed && parts_.relay_client.connected().empty() && !parts_.relay.has_client(to.id))
@@ -143,7 +143,7 @@ std::vector<core::NodeId> Dialer::relays_of(const core::NodeId& node, const Addr
   auto relays = record.relays;
   // The record may lag behind; in a small cluster the node has the same relays as we have.
   for (const auto& own : parts_.relay_client.connected()) {
-    if (std::ranges::find(relays, own.relay) == relays.end()) relays.push_back(own.relay);
+    if (!std::ranges::contains(relays, own.relay)) relays.push_back(own.relay);
   }
   std::erase(relays, parts_.book.self());
   std::erase(relays, node);

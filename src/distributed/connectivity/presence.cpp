@@ -69,7 +69,7 @@ bool Presence::searching_router() const {
 std::vector<std::string> Presence::current_addresses() const {
   auto addresses = parts_.node.addresses();
   const std::string mapped = parts_.port_mapper.state().address;
-  if (!mapped.empty() && std::ranges::find(addresses, mapped) == addresses.end())
+  if (!mapped.empty() && !std::ranges::contains(addresses, mapped))
     addresses.insert(addresses.begin(), mapped);
   return AddressRecord::publishable(std::move(addresses));
 }

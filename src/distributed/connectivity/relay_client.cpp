@@ -25,7 +25,7 @@ std::vector<core::NodeId> RelayClient::usable_relays() {
   const auto current = connected();
   const bool all_fail = std::ranges::all_of(usable, [&](const core::NodeId& relay) {
     return candidates_[relay].back_off > core::Duration() &&
-           std::ranges::find(current, relay, &Connected::relay) == current.end();
+           !std::ranges::contains(current, relay, &Connected::relay);
   });
   if (all_fail) std::ranges::copy(parts_.book.fallback_relays(), std::back_inserter(usable));
   return usable;
@@ -37,7 +37,7 @@ void RelayClient::update(bool wanted) {
   for (auto& [relay, candidate] : candidates_) {
     if (candidate.session.expired()) continue;
     ++sessions;
-    if (std::ranges::find(usable, relay) != usable.end()) continue;
+    if (std::ranges::contains(usable, relay)) continue;
     core::Background::cancel(candidate.session);
     disconnected(relay);
   }

@@ -59,7 +59,7 @@ std::optional<AddressPlan> plan_addresses(const AddressFacts& facts) {
     }
   }
   if (facts.own.empty() && !any_alive) return plan_detection(facts);
-  const bool listed = std::ranges::find(plan.addresses, facts.own) != plan.addresses.end();
+  const bool listed = std::ranges::contains(plan.addresses, facts.own);
   if (!facts.own.empty() && !listed && plan.addresses.size() < (facts.single ? 1 : kPublishedMax))
     plan.addresses.push_back(facts.own);
   if (std::ranges::is_permutation(plan.addresses, facts.published)) return std::nullopt;

@@ -468,7 +468,6 @@ core::Task<Result<v1::ReadReply>> Holder::serve_read(v1::ReadRequest request) {
     const std::uint64_t count = std::min(request.verify_chunks(), kVerifiedChunksMax);
     KADENZA_CO_TRY_VOID(co_await parts_.store.verify(id, range.offset / core::kChunkBytes, count));
   }
-  // No conditional expression: GCC 12 destroys what is awaited in one before it is used.
   Result<std::vector<std::uint8_t>> bytes;
   if (cached) {
     bytes = co_await read_cached(id, range, **record);

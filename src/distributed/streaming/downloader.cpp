@@ -95,8 +95,7 @@ core::Task<core::Result<std::optional<Chunk>>> Downloader::wait(std::shared_ptr<
       std::unique_lock lock(mutex_);
       there = chunk_at(*cursor);
       if (!there && parts_.clock.now() >= until) co_return std::nullopt;
-      if (!there && std::ranges::find(waiting_, cursor.get()) == waiting_.end())
-        waiting_.push_back(cursor.get());
+      if (!there && !std::ranges::contains(waiting_, cursor.get())) waiting_.push_back(cursor.get());
       cursor->wake_at = until;
       if (!there && until < timer_at_) proceed(std::move(lock));
     }

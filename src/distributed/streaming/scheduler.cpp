@@ -56,7 +56,7 @@ bool is_too_slow(const SongDownload& download, const SourceState& listener, core
 }
 
 bool is_corrupt_on(const ChunkState& state, const SourceState& source) {
-  return std::ranges::find(state.corrupt_on, source.source.contact.id) != state.corrupt_on.end();
+  return std::ranges::contains(state.corrupt_on, source.source.contact.id);
 }
 
 bool is_asked_for(const ChunkState& state, const SourceState& source, unsigned block) {

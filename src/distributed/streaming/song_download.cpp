@@ -122,7 +122,7 @@ std::optional<Chunk> SongDownload::add_blocks(std::uint64_t offset, std::span<co
     return std::nullopt;
   }
   auto buffer = std::make_shared<const std::vector<std::uint8_t>>(std::move(state.partial));
-  const Chunk chunk{index, buffer, *buffer};
+  Chunk chunk{index, buffer, *buffer};
   add_chunk(chunk);
   return chunk;
 }

@@ -114,7 +114,7 @@ void SourceSet::note_error(SourceState& state, const core::Error& error, core::I
 void SourceSet::spare_caches(const std::vector<core::NodeId>& corrupt_on) {
   const bool is_stored = std::ranges::any_of(sources_, [&corrupt_on](const SourceState& state) {
     return state.status == Status::kServing && !state.is_listener() && !state.cache_only &&
-           std::ranges::find(corrupt_on, state.source.contact.id) == corrupt_on.end();
+           !std::ranges::contains(corrupt_on, state.source.contact.id);
   });
   for (auto& state : sources_) state.spared = is_stored && state.cache_only;
 }
@@ -154,7 +154,7 @@ std::optional<core::Error> SourceSet::final_error(std::uint64_t chunk,
                                                   const std::vector<core::NodeId>& corrupt_on) const {
   bool folder_offline = false;
   for (const auto& state : sources_) {
-    if (std::ranges::find(corrupt_on, state.source.contact.id) != corrupt_on.end()) continue;
+    if (std::ranges::contains(corrupt_on, state.source.contact.id)) continue;
     if (state.can_serve(chunk)) return std::nullopt;
     if (state.is_listener() || state.status == Status::kLacksSong) continue;
     folder_offline |= state.status == Status::kFolderOffline;

@@ -53,7 +53,7 @@ NodeAnswer confirm_and_prune(const CommandLine& line, const FolderOptions& optio
   params["dry_run"] = options.restore.dry_run;
   // An older node would ignore the path, and prune everything.
   if (asks_first(line, options) || params.contains("path_base32")) {
-    KADENZA_TRY(const auto planned, ask_for_preview(line, "prune", params));
+    KADENZA_TRY(auto planned, ask_for_preview(line, "prune", params));
     if (options.restore.dry_run) return planned;
     if (asks_first(line, options)) {
       print_preview(preview_in(planned), console.err);
@@ -73,7 +73,7 @@ NodeAnswer confirm_and_prune(const CommandLine& line, const FolderOptions& optio
 /// `bytes`.
 NodeAnswer confirm_purge(const CommandLine& line, const FolderOptions& options, const std::string& id,
                          Console& console) {
-  const auto attic =
+  auto attic =
       ask_node(line.data_folder(), "attic.purge", {{"folder", id}, {"if_node_left", true}, {"dry_run", true}})
           .value_or(nullptr);
   if (core::json_number(attic, "files") == 0) return attic;

@@ -90,7 +90,7 @@ core::Result<void> unpack_into(std::filesystem::path& folder, const char* name,
   std::ofstream out(folder / name, std::ios::binary);
   while (true) {
     KADENZA_TRY(const auto block, file.next());
-    if (!out.write(block.data(), std::ssize(block)).flush()) return cannot_unpack();
+    if (!(out << block).flush()) return cannot_unpack();
     if (block.empty()) return {};
   }
 }

@@ -99,7 +99,7 @@ std::vector<PreviousFile> FileMemory::previous(const std::string& path, std::siz
     PreviousFile file;
     file.relation = PreviousFile::Relation::kPresent;
     file.identity.song = song;
-    if (std::ranges::find(found, file) == found.end()) found.push_back(std::move(file));
+    if (!std::ranges::contains(found, file)) found.push_back(std::move(file));
   };
   if (const KnownFile* file = known_.find(own); file != nullptr && index < file->songs.size()) {
     found.push_back({PreviousFile::Relation::kSamePath, file->songs[index]});

@@ -221,7 +221,7 @@ void check_issuers(const ClusterFacts& cluster, Check check) {
   std::vector<std::string> online;
   std::vector<std::string> offline;
   for (const auto& member : cluster.network.members) {
-    if (std::ranges::find(cluster.issuers, member.id) == cluster.issuers.end()) continue;
+    if (!std::ranges::contains(cluster.issuers, member.id)) continue;
     (cluster.versions.contains(member.id) ? online : offline).push_back(member.name);
   }
   if (online.empty()) {

@@ -29,7 +29,7 @@ constexpr std::chrono::seconds kDnsCacheTime{90};
 constexpr core::Backoff kProviderRetry{std::chrono::minutes(1), std::chrono::minutes(15)};
 
 bool lists(const std::vector<std::string>& addresses, const std::string& address) {
-  return std::ranges::find(addresses, address) != addresses.end();
+  return std::ranges::contains(addresses, address);
 }
 
 bool serves_name(const v1::DomainNode& node, const domain::Config& config) {

@@ -12,7 +12,7 @@
 #include "operations/domain/store.hpp"
 
 namespace boost::asio::ssl {
-class context;
+class context;  // NOLINT(readability-identifier-naming)
 }
 
 namespace kadenza::operations {

@@ -145,7 +145,7 @@ Endings take_ended(std::span<const Problem> problems, SentProblems& sent, core::
   Endings ended;
   for (auto& [id, one] : sent) {
     if (one.is_resolved) continue;
-    if (std::ranges::find(problems, id, &Problem::id) != problems.end()) {
+    if (std::ranges::contains(problems, id, &Problem::id)) {
       one.ended = {};
       continue;
     }

@@ -63,7 +63,7 @@ struct PlistRecord {
     if (key == "Description") description = value;
     if (yes && (key == "Loved" || key == "Favorited")) song.starred = true;
     if (yes && (key == "Album Loved" || key == "Album Favorited")) album_loved = true;
-    if (yes && std::ranges::find(kNoMusicFlags, key) != kNoMusicFlags.end()) skip = true;
+    if (yes && std::ranges::contains(kNoMusicFlags, key)) skip = true;
     if (key == "Distinguished Kind" || (key == "Track Type" && value == "URL")) skip = true;
     if (key == "Visible" && !yes) skip = true;
   }

@@ -48,6 +48,7 @@ core::Task<core::Result<std::string>> choose_encoding(Matcher& matcher, const M3
     co_return std::string(ingest::is_utf8(playlist.name) ? ingest::kUtf8Encoding : ingest::kWesternEncoding);
   std::vector<M3uEntry> sample;
   const auto count = std::min(legacy.size(), kSampledEntries);
+  sample.reserve(count);
   for (std::size_t i = 0; i < count; ++i) sample.push_back(legacy[i * legacy.size() / count]);
 
   const auto names = likely_encodings(sample);

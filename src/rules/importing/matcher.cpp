@@ -249,7 +249,7 @@ core::Task<core::Result<std::optional<core::SongId>>> Matcher::find(ingest::M3uE
     if (!found && found.error().code == core::Errc::kInvalidArgument) continue;
     if (!found) co_return std::unexpected(std::move(found).error());
     for (auto& match : found->songs) {
-      if (std::ranges::find(candidates, match.item.id, &core::Song::id) == candidates.end())
+      if (!std::ranges::contains(candidates, match.item.id, &core::Song::id))
         candidates.push_back(std::move(match.item));
     }
     if (const auto id = find_among(candidates, clues).id) co_return core::SongId{id->bytes};

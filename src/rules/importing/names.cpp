@@ -93,7 +93,7 @@ constexpr std::array<std::string_view, 24> kGenericTitleWords{
     "vivace",  "moderato",     "allegretto", "scherzo",   "menuetto", "rondo",    "molto", "aria"};
 
 bool has_word(Vocabulary words, std::string_view word) {
-  return std::ranges::find(words, word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 bool has_any(Vocabulary wanted, const Words& words) {

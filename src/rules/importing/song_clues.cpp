@@ -101,8 +101,7 @@ SongClues::SongClues(const M3uEntry& entry)
     return !reading.reversed && !std::ranges::all_of(reading.rest, is_number);
   });
   const auto parent = folders.substr(folders.rfind('/') + 1);
-  bare_ =
-      parent.ends_with(':') || std::ranges::find(kGenericFolders, key_of(parent)) != kGenericFolders.end();
+  bare_ = parent.ends_with(':') || std::ranges::contains(kGenericFolders, key_of(parent));
 
   auto title = key_of(stem);
   const auto digits = title.find_last_not_of("0123456789") + 1;
@@ -110,7 +109,7 @@ SongClues::SongClues(const M3uEntry& entry)
   title.erase(digits);
   title.erase(0, title.find_first_not_of("0123456789"));
   untitled_ = !number.empty() && number.size() <= 2 && (label_.empty() || key_of(label_) == key_of(stem)) &&
-              std::ranges::find(kGenericTitles, title) != kGenericTitles.end();
+              std::ranges::contains(kGenericTitles, title);
   if (untitled_) guess_.track = static_cast<std::uint16_t>(std::stoi(number));
 }
 
@@ -152,7 +151,7 @@ std::vector<std::string> SongClues::queries() const {
   std::vector<std::string> queries;
   for (const auto& text : texts) {
     auto query = query_of(text);
-    if (!query.empty() && queries.size() < kQueriesMax && std::ranges::find(queries, query) == queries.end())
+    if (!query.empty() && queries.size() < kQueriesMax && !std::ranges::contains(queries, query))
       queries.push_back(std::move(query));
   }
   return queries;

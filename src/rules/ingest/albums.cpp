@@ -475,7 +475,7 @@ Edition choose_edition(const Release& release, std::span<const Release> known) {
     });
   };
   const auto is_taken = [&](const std::string& qualifier) {
-    return std::ranges::find(known, qualifier, &Release::qualifier) != known.end();
+    return std::ranges::contains(known, qualifier, &Release::qualifier);
   };
   const auto qualifiers = possible_qualifiers(release);
   for (const auto& qualifier : qualifiers) {

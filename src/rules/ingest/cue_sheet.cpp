@@ -47,7 +47,10 @@ std::optional<std::uint32_t> cue_time(std::string_view text) {
   const char* at = text.data();
   const char* const end = at + text.size();
   for (std::uint16_t& part : parts) {
-    if (at != text.data() && (at == end || *at++ != ':')) return std::nullopt;
+    if (at != text.data()) {
+      if (at == end || *at != ':') return std::nullopt;
+      ++at;
+    }
     const auto read = std::from_chars(at, end, part);
     if (read.ec != std::errc{}) return std::nullopt;
     at = read.ptr;

@@ -123,7 +123,7 @@ DetectedEncoding choose_encoding(const std::string& bytes, const std::vector<dou
   for (const std::size_t i : order) {
     if (costs[i] - best >= margin || candidates.size() == kCandidatesMax) break;
     auto sample = to_utf8(converted(bytes, profiles[i].encoding));
-    if (std::ranges::find(candidates, sample, &EncodingCandidate::sample) == candidates.end())
+    if (!std::ranges::contains(candidates, sample, &EncodingCandidate::sample))
       candidates.push_back({profiles[i].encoding, std::move(sample)});
   }
   if (candidates.size() == 1 || declared_unicode) candidates.clear();

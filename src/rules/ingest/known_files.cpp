@@ -287,7 +287,7 @@ std::vector<std::string> KnownFiles::paths_of(const core::SongId& song) const {
   for (auto at = by_song_.lower_bound({key, nullptr}); at != by_song_.end() && at->first == key; ++at) {
     const auto& [path, file] = *at->second;
     if (file.hash.bytes == song.bytes || (file.suspect && file.suspect->hash.bytes == song.bytes) ||
-        std::ranges::find(file.songs, song, &core::FileIdentity::song) != file.songs.end())
+        std::ranges::contains(file.songs, song, &core::FileIdentity::song))
       paths.push_back(path);
   }
   return paths;

@@ -26,7 +26,7 @@ constexpr auto kExactSystemFolders = std::to_array<std::string_view>(
     {"RECYCLED", "RECYCLER", "Network Trash Folder", "System Volume Information", "trashbox"});
 
 bool is_listed(std::span<const std::string_view> list, std::string_view name) {
-  return std::ranges::find(list, name) != list.end();
+  return std::ranges::contains(list, name);
 }
 
 /// An ellipsis or a decimal point starts a title, not a hidden name.

@@ -35,7 +35,7 @@ bool prints_match(std::string_view a, std::string_view b) {
 bool may_end_in_tags(std::string_view format) {
   constexpr std::array<std::string_view, 8> kEndInAudio{"mp3",  "mp2", "ogg", "oga",
                                                         "opus", "wma", "aac", "flac"};
-  return std::ranges::find(kEndInAudio, format) == kEndInAudio.end();
+  return !std::ranges::contains(kEndInAudio, format);
 }
 
 /// A sketch that may be of tags counts only if the lengths say the same.

@@ -38,7 +38,7 @@ std::vector<std::string> entry_paths(std::string_view playlist, std::string_view
   if (location.contains("://")) return paths;
   const auto add = [&paths](std::string_view folder, std::string_view rest) {
     auto path = (std::filesystem::path(folder) / rest).lexically_normal().string();
-    if (std::ranges::find(paths, path) == paths.end()) paths.push_back(std::move(path));
+    if (!std::ranges::contains(paths, path)) paths.push_back(std::move(path));
   };
   auto spellings = spellings_of(location);
   spellings.erase(std::ranges::unique(spellings).begin(), spellings.end());

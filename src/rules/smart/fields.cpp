@@ -196,7 +196,7 @@ std::vector<Field> all_fields() {
   auto all = computed_fields();
   for (auto& field : album_and_annotation_fields()) all.push_back(std::move(field));
   for (const auto& tag : core::tag_fields()) {
-    if (!tag.rule_name.empty() && std::ranges::find(all, tag.rule_name, &Field::name) == all.end())
+    if (!tag.rule_name.empty() && !std::ranges::contains(all, tag.rule_name, &Field::name))
       all.push_back(std::visit(FieldOfTag{tag}, tag.member));
   }
   return all;

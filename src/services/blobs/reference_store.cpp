@@ -76,7 +76,7 @@ Result<ReferenceStore::OpenFile> ReferenceStore::Reader::open() {
     return core::fail(Errc::kNotFound, "this node does not store that file");
   auto error = reference_changed();
   for (const auto offset : offsets) {
-    if (std::ranges::find(tried_, offset) != tried_.end()) continue;
+    if (std::ranges::contains(tried_, offset)) continue;
     tried_.push_back(offset);
     auto opened = store_.open_entry(offset);
     if (opened) return current_.emplace(std::move(*opened));
@@ -213,7 +213,7 @@ void ReferenceStore::recheck() {
     const auto reference = log_.read(offset);
     if (!reference) continue;
     const auto offsets = offsets_of(reference->digest);
-    if (std::ranges::find(offsets, offset) != offsets.end()) {
+    if (std::ranges::contains(offsets, offset)) {
       (void)open_entry(offset);
     } else {
       const std::lock_guard relock(mutex_);

@@ -47,7 +47,7 @@ class Query {
   template <class... Values>
   Query(Connection& connection, std::string_view sql, const Values&... values)
       : statement_(connection.prepared(sql)) {
-    int index = 0;
+    [[maybe_unused]] int index = 0;
     (bind(++index, values), ...);
   }
   ~Query();

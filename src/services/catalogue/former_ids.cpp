@@ -53,8 +53,7 @@ std::optional<core::Amendment> former_ids_amendment(const core::Song& row, const
                                                     core::WallTime now) {
   const auto ids = group_ids(tags);
   const auto known = former_ids(row);
-  if (ids == group_ids(core::as_stored(row).tags) || std::ranges::find(known, ids) != known.end())
-    return std::nullopt;
+  if (ids == group_ids(core::as_stored(row).tags) || std::ranges::contains(known, ids)) return std::nullopt;
   const auto value = fmt::format("{:x}", fmt::join(ids, " "));
   const auto entries = former_id_entries(row);
   const auto field = entries.size() < kFormerIdsMax

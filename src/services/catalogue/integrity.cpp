@@ -50,6 +50,7 @@ core::Result<void> check_pages(Connection& connection) {
 core::Result<void> check_sums(Connection& connection) {
   for (const auto* rule :
        {"SELECT count(*) = 256 FROM shards WHERE length(sum) = 16",
+        // NOLINTNEXTLINE(readability-redundant-parentheses): they show that no comma is missing
         ("SELECT sum(row_count) = (SELECT count(*) FROM songs) + (SELECT count(*) FROM hidden_songs) "
          "FROM shards"),
         "SELECT value = (SELECT count(*) FROM songs) FROM totals WHERE name = 'songs'",

@@ -83,7 +83,7 @@ void TreeBuilder::add_song(const Layout::Entry& entry, const core::Song& song) {
   const auto note = [&items](const core::ItemRef& item) {
     constexpr std::size_t kRecent = 64;  // most are those of the song before
     const auto recent = std::span(items).last(std::min(items.size(), kRecent));
-    if (std::ranges::find(recent, item) == recent.end()) items.push_back(item);
+    if (!std::ranges::contains(recent, item)) items.push_back(item);
   };
   items.push_back(core::ItemRef::of(song.id));
   note(on_album);

@@ -176,7 +176,7 @@ std::string FolderService::new_id(const std::string& path) const {
 }
 
 bool FolderService::has_read(const std::string& id) const {
-  return std::ranges::find(registry_, id, &FolderSettings::id) != registry_.end();
+  return std::ranges::contains(registry_, id, &FolderSettings::id);
 }
 
 std::shared_ptr<Folder> FolderService::make_folder(const FolderSettings& settings) {
@@ -200,8 +200,7 @@ void FolderService::start() {
         settings.path, settings.id, core::shell_word(settings.path));
   }
   for (const FolderSettings& settings : registry_) {
-    if (!settings.removed && std::ranges::find(unconfigured_, settings) == unconfigured_.end())
-      launch(settings);
+    if (!settings.removed && !std::ranges::contains(unconfigured_, settings)) launch(settings);
   }
   background_.spawn([this] { return release_unconfigured(); });
   background_.spawn_restarting([this] { return restores_->run(); }, context_.clock, context_.timers);
@@ -467,8 +466,7 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
     return request.configured || only_hides ? Result<void>() : check_readable(request);
   };
   KADENZA_CO_TRY_VOID(co_await core::run_on(context_.disk, std::move(check)));
-  const bool is_new_path =
-      std::ranges::find(registry_, request.path, &FolderSettings::path) == registry_.end();
+  const bool is_new_path = !std::ranges::contains(registry_, request.path, &FolderSettings::path);
   if (request.id.empty() && is_new_path) request.id = co_await restores_->recognise(request.path);
   KADENZA_CO_TRY(const auto settings, co_await settings_for(request));
   const bool takes_over = !request.id.empty() && !select(settings.id);

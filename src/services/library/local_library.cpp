@@ -256,8 +256,7 @@ core::SongEditor* LocalLibrary::editor() {
 namespace {
 
 /// Runs `work` unless the deadline has passed when its turn comes: here when such calls are short, else on
-/// the blocking pool. Give it named objects: GCC 12 destroys the captures of a closure twice that is made
-/// inside a co_await expression.
+/// the blocking pool.
 template <class Parts, class Work>
 core::Task<std::invoke_result_t<Work>> in_turn(Parts& parts, ShortCalls& calls, core::Deadline deadline,
                                                Work work) {

@@ -86,7 +86,7 @@ Task<Result<SmartSelection>> SmartPlaylists::select(core::Principal owner, std::
 
 Task<Result<std::vector<core::SongId>>> SmartPlaylists::referenced_songs(core::Principal reader,
                                                                          core::PlaylistId id, Walk& walk) {
-  const bool cyclic = std::ranges::find(walk.path, std::optional(id)) != walk.path.end();
+  const bool cyclic = std::ranges::contains(walk.path, std::optional(id));
   if (cyclic || walk.path.size() > rules::smart::kPlaylistDepthMax ||
       ++walk.references > rules::smart::kPlaylistReferencesMax) {
     if (walk.strict) co_return cyclic ? reference_cycle() : too_many_references();

@@ -50,7 +50,7 @@ std::set<std::string> telling_names(const std::vector<std::string>& values) {
   std::set<std::string> names;
   for (const auto& value : values) {
     auto name = core::normalise(value);
-    if (std::ranges::find(kPlaceholderNames, name) == kPlaceholderNames.end()) names.insert(std::move(name));
+    if (!std::ranges::contains(kPlaceholderNames, name)) names.insert(std::move(name));
   }
   return names;
 }
@@ -88,7 +88,7 @@ bool names_spoken_word(const std::set<std::string>& genres, const std::string& a
                        const std::string& title) {
   for (const auto& genre : genres) {
     if (std::ranges::any_of(kSpokenGenreParts, [&](auto part) { return genre.contains(part); })) return true;
-    if (std::ranges::find(kSpokenGenres, genre) != kSpokenGenres.end()) return true;
+    if (std::ranges::contains(kSpokenGenres, genre)) return true;
   }
   if (album.contains("abridged)") || album.contains("audiobook")) return true;
   return std::ranges::any_of(kChapterWords, [&](auto word) {

@@ -75,7 +75,7 @@ Task<Result<JsonBody>> read_members(Environment& environment, Request& request,
   json.permit = std::move(body.permit);
   KADENZA_CO_TRY(json.object, parse_json_object(body.bytes));
   for (const auto& member : json.object) {
-    if (std::ranges::find(known, std::string_view(member.key())) != known.end()) continue;
+    if (std::ranges::contains(known, std::string_view(member.key()))) continue;
     co_return core::fail(core::Errc::kInvalidArgument,
                          fmt::format("The body has an unknown member \"{:.40}\". Valid members: {}.",
                                      std::string_view(member.key()), fmt::join(known, ", ")));

@@ -45,7 +45,7 @@ std::string shortened(std::string text) {
 std::string first_artists(const std::vector<core::Song>& songs) {
   std::vector<std::string_view> names;
   for (const auto& song : songs) {
-    if (std::ranges::find(names, song.tags.artist) != names.end()) continue;
+    if (std::ranges::contains(names, song.tags.artist)) continue;
     if (names.size() == kPreviewArtistsMax) return fmt::format("{}…", fmt::join(names, ", "));
     names.emplace_back(song.tags.artist);
   }

@@ -197,7 +197,7 @@ Reply get_shared(Environment& environment, Request& request) {
 core::Task<core::Result<core::SongId>> shared_song(Environment& environment, const Request& request) {
   KADENZA_CO_TRY(const auto opened, co_await open_link(environment, request, false));
   const auto is_shared = [&](const core::SongId& id) {
-    return std::ranges::find(opened->songs, id, &core::Song::id) != opened->songs.end();
+    return std::ranges::contains(opened->songs, id, &core::Song::id);
   };
   const auto id = core::SongId::parse(request.argument).value_or(core::SongId());
   if (is_shared(id)) co_return id;

@@ -22,7 +22,7 @@ UChar32 take_code_point(std::string_view& text) {
   const auto size = static_cast<std::int32_t>(std::min<std::size_t>(text.size(), U8_MAX_LENGTH));
   std::int32_t used = 0;
   UChar32 code_point = 0;
-  U8_NEXT(bytes, used, size, code_point);
+  U8_NEXT(bytes, used, size, code_point);  // NOLINT(bugprone-inc-dec-in-conditions)
   text.remove_prefix(static_cast<std::size_t>(used));
   return code_point;
 }

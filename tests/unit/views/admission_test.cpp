@@ -140,12 +140,14 @@ TEST(SemaphoreTest, SmallRequestsDoNotOvertakeALargeOne) {
   core::Semaphore semaphore(4);
   std::vector<std::size_t> order;
   auto held = semaphore.try_acquire(2);
-  const auto large = core::spawn_future(io.get_executor(), acquire_and_record(semaphore, 4, order));
-  const auto small = core::spawn_future(io.get_executor(), acquire_and_record(semaphore, 1, order));
+  auto large = core::spawn_future(io.get_executor(), acquire_and_record(semaphore, 4, order));
+  auto small = core::spawn_future(io.get_executor(), acquire_and_record(semaphore, 1, order));
   io.poll();
   EXPECT_TRUE(order.empty());
   held.reset();
   io.run();
+  large.get();
+  small.get();
   EXPECT_EQ(order, (std::vector<std::size_t>{4, 1}));
   EXPECT_TRUE(semaphore.try_acquire(4));
 }

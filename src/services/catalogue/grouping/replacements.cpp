@@ -103,7 +103,7 @@ void add_replacement(const core::Song& gone, const core::Song& copy, std::span<c
                      ReplacedItems& found) {
   const auto album = gone.album_id().value_or(core::AlbumId());
   found.insert({{RowKind::kSong, as_digest(gone.id)}, {as_digest(copy.id), as_digest(album)}});
-  if (std::ranges::find(albums, album, &AlbumSongs::id) != albums.end()) return;
+  if (std::ranges::contains(albums, album, &AlbumSongs::id)) return;
   found.insert({{RowKind::kAlbum, as_digest(album)}, {as_digest(copy.album_id().value_or(album)), {}}});
   if (gone.listed_artist_id() != copy.listed_artist_id() &&
       name_fold(gone.tags.listed_artist()) == name_fold(copy.tags.listed_artist()))

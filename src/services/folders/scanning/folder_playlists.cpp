@@ -172,7 +172,7 @@ class PlaylistImport {
     std::map<std::string, std::vector<core::SongId>> remembered;
     for (const ResolvedEntry& entry : before) {
       auto& songs = remembered[entry.location];
-      if (std::ranges::find(songs, entry.song) == songs.end()) songs.push_back(entry.song);
+      if (!std::ranges::contains(songs, entry.song)) songs.push_back(entry.song);
     }
     bool& complete = playlist.in_folder->is_complete;
     ResolvedEntries entries;

@@ -32,7 +32,7 @@ constexpr std::uint64_t kReadingUnitsMax = 16;
 bool is_lasting(const core::Error& error) {
   constexpr std::array kCodes{Errc::kUnsupportedMedia, Errc::kDamagedMedia, Errc::kMissingTags,
                               Errc::kInvalidArgument};
-  return std::ranges::find(kCodes, error.code) != kCodes.end();
+  return std::ranges::contains(kCodes, error.code);
 }
 
 bool is_about_the_file(const core::Error& error) {

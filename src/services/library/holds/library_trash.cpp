@@ -374,7 +374,7 @@ Task<Result<std::vector<core::Alternate>>> LibraryTrash::alternates(core::SongId
   KADENZA_CO_TRY(const auto found, co_await find_alternates(*editing_, song));
   std::vector<core::Alternate> all;
   for (const Song& hold : found.holds) {
-    if (std::ranges::find(all, hold.audio, &core::Alternate::file) == all.end())
+    if (!std::ranges::contains(all, hold.audio, &core::Alternate::file))
       all.push_back({hold.audio, hold.size, properties_of(hold), hold.owner});
   }
   co_return all;

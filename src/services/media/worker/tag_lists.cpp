@@ -117,7 +117,7 @@ bool is_abbreviation(std::string_view text) {
 }  // namespace
 
 void add_distinct(Texts& list, std::string_view value) {
-  if (!value.empty() && list.size() < kListMax && std::ranges::find(list, value) == list.end())
+  if (!value.empty() && list.size() < kListMax && !std::ranges::contains(list, value))
     list.emplace_back(value);
 }
 

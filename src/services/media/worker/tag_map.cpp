@@ -174,7 +174,7 @@ void read_artists(const Properties& properties, core::Tags& tags) {
   const auto names = properties.values("ARTISTS");
   tags.artists = split_artists(properties.values("ARTIST"), names);
   auto album_names = properties.values("ALBUMARTISTS|ALBUM ARTISTS|ALBUM_ARTISTS");
-  if (album_names.empty() && std::ranges::find(names, tags.album_artist) != names.end())
+  if (album_names.empty() && std::ranges::contains(names, tags.album_artist))
     album_names = {tags.album_artist};
   tags.album_artists =
       split_artists(properties.values(core::find_tag_field("album_artist")->file_keys), album_names);

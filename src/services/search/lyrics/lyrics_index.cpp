@@ -290,7 +290,7 @@ class LyricsIndex::Open {
     for (auto at = found.begin(); at != found.end() && hits.size() < limit; ++at) {
       const auto entry = SungSong::of(at.get_document());
       const core::Digest id{entry.song.bytes};
-      if (!entry.text || std::ranges::find(hits, id, &Hit::id) != hits.end()) continue;
+      if (!entry.text || std::ranges::contains(hits, id, &Hit::id)) continue;
       hits.push_back({std::uint64_t{std::to_underlying(closeness)} << kClosenessShift | entry.stored, id,
                       best_line(*entry.text, sought)});
     }

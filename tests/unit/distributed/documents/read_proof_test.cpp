@@ -36,6 +36,7 @@ Proof proof(std::string_view members, bool past_grace = false, const cluster::Se
 bool synchronised(std::string_view others, bool began_empty = false, const cluster::Settings& settings = {}) {
   const placement::Partition partition{};
   std::vector<kademlia::Contact> members;
+  members.reserve(others.size());
   for (std::size_t i = 0; i < others.size(); ++i)
     members.push_back({.id = {core::sha256(std::to_string(i)).bytes}, .endpoint = {}, .capacity_class = 5});
   const auto ranked = placement::order(partition, members, 40);

@@ -20,7 +20,7 @@ StoredSession session(const std::string& token, core::WallTime expires, std::str
 
 TEST(Sessions, AKnownTokenNamesItsUser) {
   Sessions sessions;
-  sessions.add(session("t", kLoggedInAt + 1h));
+  ASSERT_TRUE(sessions.add(session("t", kLoggedInAt + 1h)));
   const auto check = sessions.check(core::sha256("t"), kLoggedInAt);
   ASSERT_TRUE(check);
   EXPECT_EQ(check->principal.user, "ana");
@@ -30,7 +30,7 @@ TEST(Sessions, AKnownTokenNamesItsUser) {
 
 TEST(Sessions, UseKeepsASessionAliveAndIdlenessEndsIt) {
   Sessions sessions;
-  sessions.add(session("t", kLoggedInAt + Sessions::kLifetime));
+  ASSERT_TRUE(sessions.add(session("t", kLoggedInAt + Sessions::kLifetime)));
   core::WallTime now = kLoggedInAt;
   for (int i = 0; i < 5; ++i) {
     now += std::chrono::days(60);
@@ -41,7 +41,7 @@ TEST(Sessions, UseKeepsASessionAliveAndIdlenessEndsIt) {
 
 TEST(Sessions, AMovedExpiryIsWorthSavingOnceADay) {
   Sessions sessions;
-  sessions.add(session("t", kLoggedInAt + Sessions::kLifetime));
+  ASSERT_TRUE(sessions.add(session("t", kLoggedInAt + Sessions::kLifetime)));
   EXPECT_FALSE(sessions.check(core::sha256("t"), kLoggedInAt + 1h)->worth_saving);
   EXPECT_TRUE(sessions.check(core::sha256("t"), kLoggedInAt + 25h)->worth_saving);
   EXPECT_FALSE(sessions.check(core::sha256("t"), kLoggedInAt + 26h)->worth_saving);
@@ -49,8 +49,8 @@ TEST(Sessions, AMovedExpiryIsWorthSavingOnceADay) {
 
 TEST(Sessions, TheFileGetsOnlyValidOnes) {
   Sessions sessions;
-  sessions.add(session("old", kLoggedInAt));
-  sessions.add(session("new", kLoggedInAt + 1h));
+  ASSERT_TRUE(sessions.add(session("old", kLoggedInAt)));
+  ASSERT_TRUE(sessions.add(session("new", kLoggedInAt + 1h)));
   const auto all = sessions.all(kLoggedInAt);
   ASSERT_EQ(all.size(), 1U);
   EXPECT_EQ(all.front(), session("new", kLoggedInAt + 1h));
@@ -58,9 +58,10 @@ TEST(Sessions, TheFileGetsOnlyValidOnes) {
 
 TEST(Sessions, AtTheLimitOnlyTheUsersOwnSessionMakesRoom) {
   Sessions sessions;
-  sessions.add(session("first to expire", kLoggedInAt + 1s));
+  ASSERT_TRUE(sessions.add(session("first to expire", kLoggedInAt + 1s)));
   for (std::size_t i = 0; i + 1 < Sessions::kMax; ++i) {
-    sessions.add(session(std::to_string(i), kLoggedInAt + 1h, "user " + std::to_string(i % 1000)));
+    ASSERT_TRUE(
+        sessions.add(session(std::to_string(i), kLoggedInAt + 1h, "user " + std::to_string(i % 1000))));
   }
   EXPECT_EQ(sessions.all(kLoggedInAt).size(), Sessions::kMax);
   EXPECT_EQ(sessions.add(session("refused", kLoggedInAt + 1h, "newcomer")).error(), Sessions::full());
@@ -72,9 +73,9 @@ TEST(Sessions, AtTheLimitOnlyTheUsersOwnSessionMakesRoom) {
 
 TEST(Sessions, NobodyCanLogOthersOut) {
   Sessions sessions;
-  sessions.add(session("ana's", kLoggedInAt + 1s));
+  ASSERT_TRUE(sessions.add(session("ana's", kLoggedInAt + 1s)));
   for (std::size_t i = 0; i <= Sessions::kMax; ++i) {
-    sessions.add(session(std::to_string(i), kLoggedInAt + 1h + i * 1s, "bea"));
+    ASSERT_TRUE(sessions.add(session(std::to_string(i), kLoggedInAt + 1h + i * 1s, "bea")));
   }
   EXPECT_TRUE(sessions.check(core::sha256("ana's"), kLoggedInAt));
   EXPECT_EQ(sessions.all(kLoggedInAt).size(), 1 + Sessions::kPerUserMax);
@@ -84,7 +85,7 @@ TEST(Sessions, NobodyCanLogOthersOut) {
 
 TEST(Sessions, CheckedByManyThreadsWhileOthersComeAndGo) {
   Sessions sessions;
-  sessions.add(session("steady", kLoggedInAt + Sessions::kLifetime));
+  ASSERT_TRUE(sessions.add(session("steady", kLoggedInAt + Sessions::kLifetime)));
   std::vector<std::jthread> threads;
   std::atomic<int> misses = 0;
   for (int t = 0; t < 3; ++t) {
@@ -95,7 +96,7 @@ TEST(Sessions, CheckedByManyThreadsWhileOthersComeAndGo) {
   }
   threads.emplace_back([&] {
     for (int i = 0; i < 500; ++i) {
-      sessions.add(session(std::to_string(i), kLoggedInAt + 1h));
+      ASSERT_TRUE(sessions.add(session(std::to_string(i), kLoggedInAt + 1h)));
       sessions.remove(core::sha256(std::to_string(i / 2)));
       (void)sessions.all(kLoggedInAt);
     }

@@ -12,8 +12,8 @@ namespace kadenza::services::blobs {
 
 /// Forks once all other threads have exited. Returns -1 on failure, or if one is still running after 30 s.
 ///
-/// A closed store's detached disk threads take AddressSanitizer's allocator locks as they exit. GCC 12's
-/// runtime does not release those in a child, which then deadlocks.
+/// A closed store's detached disk threads take AddressSanitizer's allocator locks as they exit. A child that
+/// inherits such a lock deadlocks.
 inline pid_t fork_single_threaded() {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
   while (std::distance(std::filesystem::directory_iterator("/proc/self/task"), {}) > 1) {

@@ -82,6 +82,7 @@ class ListenersTest : public ::testing::Test {
  protected:
   std::vector<SongId> add_songs(std::size_t count) {
     std::vector<SongId> ids;
+    ids.reserve(count);
     for (std::size_t i = 0; i < count; ++i) ids.push_back(library.add(std::to_string(i), {}));
     return ids;
   }
@@ -221,6 +222,7 @@ TEST_F(ListenersTest, MissingSongsKeepTheirPlaceAndCountForNoIndex) {
 TEST_F(ListenersTest, AFullMonthOfPlaysFitsItsDocument) {
   const auto song = add_songs(1).front();
   std::vector<core::Play> plays;
+  plays.reserve(core::kPlaysPerMonthMax);
   for (std::size_t i = 0; i < core::kPlaysPerMonthMax; ++i)
     plays.push_back({song, clock.wall_now() - 1s * i});
   ASSERT_TRUE(run(one.listeners.add_plays(ana, plays, kNever)));
