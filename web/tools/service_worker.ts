@@ -25,7 +25,7 @@ export function serviceWorker({ entry, file }: { entry: string; file: string }):
     configResolved: (resolved) => void (config = resolved),
     async closeBundle() {
       // Letters that few need are fetched when they are.
-      const shell = files(config.build.outDir).filter((name) => !name.includes('vietnamese'));
+      const shell = files(config.build.outDir).filter((name) => !/-(vietnamese|extra)-.*\.woff2/.test(name));
       const edition = createHash('sha256');
       for (const name of shell) edition.update(name).update(readFileSync(join(config.build.outDir, name)));
       await build({
