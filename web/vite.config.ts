@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+import { fileURLToPath } from 'node:url';
+
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 
@@ -14,6 +16,8 @@ export default defineConfig({
   // URLs are relative to <base href>, which is not "/" behind a reverse proxy with a path prefix.
   base: './',
   plugins: [svelte(), serverMessages(), firstMessages('src/main.ts'), serviceWorker({ entry: 'src/worker/sw.ts', file: 'sw.js' }), compressed()],
+  // Each of Lucide's icons imports this path.
+  resolve: { alias: { '../Icon.svelte': fileURLToPath(new URL('src/ui/Icon.svelte', import.meta.url)) } },
   build: {
     // The oldest browsers that docs/guides/web-player.md names.
     target: ['chrome120', 'firefox125', 'safari17'],

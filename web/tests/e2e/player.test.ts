@@ -304,6 +304,8 @@ describe('everywhere', () => {
       (performance.getEntriesByType('resource') as PerformanceResourceTiming[]).reduce((sum, one) => sum + (one.name.endsWith('.js') ? one.encodedBodySize : 0), 0));
     console.log(`first view in ${locale}: ${bytes} bytes`);
     expect(bytes).toSatisfy((size: number) => size > 0 && size < 70_000);
+    const icon = page.getByRole('link', { name: home, exact: true }).first().locator('svg[aria-hidden=true]');
+    expect(await icon.evaluate((svg: SVGSVGElement) => svg.getBBox().width), 'the icon is drawn').toBeGreaterThan(12);
     expect(await page.locator('body').innerText(), 'no key stands for a message').not.toMatch(/\b[a-z_]+\.[a-z_]+\b/);
     await context.close();
   });
