@@ -46,6 +46,9 @@ int unmap_if_unused(dl_phdr_info* library, std::size_t, void*) {
     begin = std::min(begin, from & ~(page - 1));
     end = std::max(end, (from + part.p_memsz + page - 1) & ~(page - 1));
   }
+  // The program headers stay: to unwind an exception, some builds of libgcc read those of every library.
+  const auto headers_end = reinterpret_cast<std::uintptr_t>(library->dlpi_phdr + library->dlpi_phnum);
+  if (begin < headers_end && headers_end <= end) begin = (headers_end + page - 1) & ~(page - 1);
   if (begin < end) ::munmap(reinterpret_cast<void*>(begin), end - begin);
   return 0;
 }
