@@ -109,6 +109,17 @@ def test_a_tool_that_is_too_old_is_named_before_anything_is_installed(tmp_path, 
         assert result.returncode == 0 and calls[-1][-1] == "ccache"
 
 
+def test_the_advice_names_what_would_hide_a_newer_compiler(tmp_path, monkeypatch):
+    system = System(tmp_path, "trixie/sid", ["ccache"])
+    monkeypatch.setenv("CXX", "env c++")
+    assert system.set_up()[0].returncode == 0
+
+    monkeypatch.setenv("CXX", "g++-12")
+    monkeypatch.setenv("SUDO_USER", "ana")
+    advice = system.set_up()[0].stderr
+    assert "unset CXX" in advice and 'sudo env PATH="$PATH"' in advice
+
+
 def test_the_benchmarks_get_every_python_package_that_they_import(tmp_path):
     """They share helpers with the tests, whose packages a machine that only measures lacks."""
     imported = subprocess.check_output([sys.executable, "-c", BENCH_IMPORTS, REPOSITORY], text=True).lower().split()
