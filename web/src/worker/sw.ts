@@ -198,6 +198,9 @@ async function answer(request: Request, path: string): Promise<Response> {
   return api(request);
 }
 
+/** The page's policy allows only images of its own origin, and a response from another node would carry that node's URL. */
+const asOwn = (response: Response) => (response.type === 'cors' ? new Response(response.body, response) : response);
+
 /** Uploads go past the worker: it would hide their progress, and hold each file in memory. */
 const isUpload = ({ method }: Request, path: string) =>
   ['POST', 'PUT'].includes(method) && ['/api/v1/songs', '/api/v1/uploads/songs', '/api/v1/uploads/images'].includes(path);
@@ -222,7 +225,8 @@ worker.addEventListener('fetch', (event) => {
   if (url.origin !== worker.location.origin || isUpload(request, pathname) || nodesOwn.includes(pathname)) return;
   if (pathname.startsWith('/api/')) {
     if (isDownload(url) || isTrash(pathname)) return;
-    event.respondWith(answer(request, pathname));
+    const response = answer(request, pathname);
+    event.respondWith(request.destination === 'image' ? response.then(asOwn) : response);
     // An idle player costs its node nothing but the poll.
     if (pathname !== eventsPath || url.searchParams.has('following')) event.waitUntil(learn().catch(() => {}));
   } else if (request.mode === 'navigate' || __SHELL__.includes(pathname)) {
