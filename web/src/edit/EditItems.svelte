@@ -51,10 +51,10 @@
     confirmAction(t('removed.confirm', { title }), text, t('action.remove'), async () => {
       await remove(subject, id);
       for (const { key, song } of [...player.queue.entries].reverse()) if (ids.includes(song.id)) player.remove(key);
-      void kept.drop(ids);
+      const downloadAgain = kept.dropWithUndo(songsOf(target));
       toast(t('removed.done', { title }), {
         label: t('action.undo'),
-        run: () => attempt(() => restore(subject, id).then(reloadPage)),
+        run: () => attempt(() => restore(subject, id).then(downloadAgain).then(reloadPage)),
       });
       if (subject === 'albums' && current().path.startsWith('/album/')) go('/albums', { replace: true });
       else reloadPage();

@@ -3,13 +3,14 @@ import { SvelteMap } from 'svelte/reactivity';
 
 import { getFromNode, offline, type ApiError } from '../api/client';
 import type { Playlist } from '../api/personal';
+import { hasQuorum } from '../api/quorum';
 import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
 import { go } from '../router.svelte';
 import { keptSong, keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong } from '../storage/database';
-import { removeBytes } from '../storage/kept';
+import { keptAudio, removeBytes } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
 
 /** After this many failures in a row the connection is taken to be down. */
@@ -31,6 +32,8 @@ class Kept {
   readonly fetching = new SvelteMap<string, number>();
   #byId = $derived(new Map(this.songs.map((kept) => [kept.id, kept])));
   readonly #wanted = new SvelteMap<string, Song>();
+  /** Wishes that have been in the database. If one is no longer there, another tab has ended it. */
+  readonly #saved = new WeakSet<Song>();
   /** Wanted, and not here in any version. */
   readonly missing = $derived([...this.#wanted.values()].filter(({ id }) => !this.has(id)));
   /** Whether the loop is at work. Otherwise the missing songs wait for a retry. */
@@ -56,6 +59,7 @@ class Kept {
     // The last page may have been closed after it stored a playlist, and before it stored the wishes for its songs.
     const unfinished = downloadedPlaylists.songs.filter(({ id }) => this.isPlaylistOnly(id) && !this.has(id));
     for (const song of [...unfinished, ...(wanted ?? [])]) if (this.#lacksAudio(song)) this.#wanted.set(song.id, song);
+    for (const song of wanted ?? []) this.#saved.add(song);
     // Or during a removal.
     void this.#dropUnneeded();
   }
@@ -63,9 +67,13 @@ class Kept {
   /** Takes up what other tabs have downloaded or removed. What this tab changes meanwhile is newer. */
   async reload(): Promise<void> {
     const before = [this.songs, this.#playlistOnly];
-    const [songs, playlistOnly] = await Promise.all([keptSongs(), setting('playlistOnly'), downloadedPlaylists.reload()]).catch(() => []);
-    if (songs && this.songs === before[0]) this.songs = songs;
-    if (songs && this.#playlistOnly === before[1]) this.#playlistOnly = new Set(playlistOnly);
+    const saved = [...this.#wanted.values()].filter((song) => this.#saved.has(song));
+    const [songs, playlistOnly, wanted] = await Promise.all([keptSongs(), setting('playlistOnly'), setting('wanted'), downloadedPlaylists.reload()]).catch(() => []);
+    if (!songs) return;
+    if (this.songs === before[0]) this.songs = songs;
+    if (this.#playlistOnly === before[1]) this.#playlistOnly = new Set(playlistOnly);
+    const open = new Set(wanted?.map(({ id }) => id));
+    for (const song of saved) if (!open.has(song.id) && this.#wanted.get(song.id) === song && !this.has(song.id)) this.#cancel(song.id);
   }
 
   has(id: string): boolean {
@@ -110,24 +118,39 @@ class Kept {
   async followPlaylist(playlist: Playlist): Promise<void> {
     await this.#dropping;
     await this.reload();
-    await this.#storePlaylist(playlist, () => downloadedPlaylists.has(playlist.id));
+    await this.#storePlaylist(playlist, 'follow');
   }
 
   keepPlaylist(playlist: Playlist): Promise<void> {
-    return this.#storePlaylist(playlist, () => true);
+    return this.#storePlaylist(playlist, 'keep');
   }
 
-  async #storePlaylist(listed: Playlist, isWanted: () => boolean): Promise<void> {
+  async #storePlaylist(listed: Playlist, cause: 'keep' | 'follow'): Promise<void> {
+    const isWanted = () => cause === 'keep' || downloadedPlaylists.has(listed.id);
     if (!isWanted()) return;
     if (middleware.missing) return explainMissingWorker();
     const playlist = await (await import('../playlists/rows')).forDownload(listed);
     await this.#dropping;
     // The listener may have removed the download meanwhile.
     if (!isWanted()) return;
-    const songs = playlist.entries.map(({ song }) => song).filter(({ removed }) => !removed);
+    const declined = cause === 'follow' ? this.#declinedOf(playlist.id) : new Set();
+    const songs = playlist.entries.map(({ song }) => song).filter(({ id, removed }) => !removed && !declined.has(id));
     const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id));
     // Writes commit in this order, so start() finds the marks of every stored playlist.
     await Promise.all([this.#mark(added, true), downloadedPlaylists.put(playlist), this.#dropUnneeded(), this.#want(songs)]);
+  }
+
+  /** The songs of a downloaded playlist whose own download the listener has removed. */
+  #declinedOf(playlistId: string): Set<string> {
+    const songs = downloadedPlaylists.get(playlistId)!.entries.map(({ song }) => song);
+    const declined = songs.filter(({ id, removed }) => !removed && !this.has(id) && !this.#wanted.has(id) && !this.isPlaylistOnly(id));
+    return new Set(declined.map(({ id }) => id));
+  }
+
+  /** As with an album, the finished songs stay. */
+  async cancelPlaylist(id: string): Promise<void> {
+    const finished = downloadedPlaylists.get(id)?.entries.map(({ song }) => song.id).filter((one) => this.has(one));
+    await Promise.all([this.#mark(finished ?? [], false), this.releasePlaylist(id)]);
   }
 
   async releasePlaylist(id: string): Promise<void> {
@@ -165,7 +188,8 @@ class Kept {
   /** Keeps the wishes of other tabs. On a full disk they last only as long as the page. */
   async #storeWishes(added: Song[], removed: ReadonlySet<string>): Promise<void> {
     const open = (song: Song) => !removed.has(song.id) && this.#lacksAudio(song);
-    await updateSetting('wanted', (stored = []) => [...stored.filter(open), ...added]).catch(() => {});
+    const written = await updateSetting('wanted', (stored = []) => [...stored.filter(open), ...added]).then(() => added, () => []);
+    for (const song of written) this.#saved.add(song);
   }
 
   #unfinished(): Song[] {
@@ -219,6 +243,7 @@ class Kept {
         : this.get(id)?.transcodedBytes;
       wrote = true;
       const hasDetails = await downloadDetails(song);
+      if (needsAudio && !(await keptAudio(id))) throw new Error('another tab has removed the audio');
       controller.signal.throwIfAborted();
       await this.#put({ id, song, keptAt: Date.now(), transcodedBytes, hasDetails });
       if (!this.#lacksAudio(this.#wanted.get(id) ?? song)) this.#wanted.delete(id);
@@ -237,10 +262,11 @@ class Kept {
     if (!this.#reported.has(song.id)) toast(name === 'QuotaExceededError' ? t('kept.full') : t('kept.failed', { title: song.title }));
     this.#reported.add(song.id);
     // It may have been replaced or removed since the wish.
-    const now = await getFromNode<Song>(`/songs/${song.id}`).catch((error: ApiError) => (error.status === 404 ? null : song));
+    const now = await getFromNode<Song>(`/songs/${song.id}`).catch(async (error: ApiError) => (error.status === 404 && (await hasQuorum()) ? null : song));
     if (!this.#wanted.delete(song.id)) return;
     // At the end, so that a few songs of an offline node do not hold up the rest.
     if (now) this.#wanted.set(song.id, now);
+    if (now && this.#saved.has(song)) this.#saved.add(now);
     if (now?.audio_hash !== song.audio_hash) await this.#storeWishes(now ? [now] : [], new Set([song.id]));
   }
 
@@ -276,15 +302,31 @@ class Kept {
     return removal;
   }
 
+  /** Like drop(). The result downloads the same songs again. */
+  dropWithUndo(songs: Song[]): () => Promise<void> {
+    const downloads = songs.filter(({ id }) => this.has(id) || this.#wanted.has(id));
+    const playlistOnly = downloads.map(({ id }) => id).filter((id) => this.isPlaylistOnly(id));
+    void this.drop(songs.map(({ id }) => id));
+    return async () => {
+      await this.#dropping;
+      await Promise.all([this.#mark(playlistOnly, true), this.#want(downloads)]);
+    };
+  }
+
+  #cancel(id: string): void {
+    this.#wanted.delete(id);
+    if (this.#transfer?.id === id) this.interrupt();
+  }
+
   async #remove(ids: string[]): Promise<void> {
     if (ids.length === 0) return;
-    for (const id of ids) {
-      this.#wanted.delete(id);
-      if (this.#transfer?.id === id) this.interrupt();
-    }
+    const unfinished = ids.filter((id) => this.isMissing(id));
+    for (const id of ids) this.#cancel(id);
     await this.#storeWishes([], new Set(ids));
     const dropped = new Set(ids.filter((id) => this.has(id)));
     for (const id of dropped) await Promise.all([removeKept(id), removeBytes(id)]);
+    // A page that is closed during a download may leave audio without a record.
+    for (const id of unfinished) if (!(await keptSong(id))) await removeBytes(id);
     await this.#mark(ids, false);
     this.songs = this.songs.filter((kept) => !dropped.has(kept.id));
   }

@@ -33,7 +33,7 @@
 
   function toggle() {
     if (pending.length === 0 && !done) return playlist ? kept.keepPlaylist(playlist) : kept.keep(songs);
-    if (playlist) return kept.releasePlaylist(playlist.id);
+    if (playlist) return done ? kept.releasePlaylist(playlist.id) : kept.cancelPlaylist(playlist.id);
     const ids = (done ? songs : pending).map(({ id }) => id);
     return item ? kept.drop(ids) : kept.release(ids);
   }

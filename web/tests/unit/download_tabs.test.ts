@@ -16,10 +16,12 @@ let transfer: () => Promise<void>;
 let details: () => Promise<boolean>;
 let deletion: (() => Promise<void>) | undefined;
 let served: Playlist;
+let online: boolean[];
 
 vi.mock('../../src/middleware.svelte', () => ({ middleware: {} }));
 vi.mock('../../src/router.svelte', () => ({}));
 vi.mock('../../src/storage/kept', () => ({
+  keptAudio: async (id: string) => audio.has(id),
   removeBytes: async (id: string) => {
     audio.delete(id);
     await deletion?.();
@@ -54,9 +56,13 @@ beforeEach(() => {
   details = async () => true;
   deletion = undefined;
   vi.stubGlobal('navigator', {});
-  vi.stubGlobal('fetch', async (url: string) =>
-    url.includes('/playlists/trip') ? new Response(JSON.stringify(served)) : new Response('{}', { status: 503 }),
-  );
+  online = [true, true, false];
+  vi.stubGlobal('fetch', async (url: string) => {
+    if (url.includes('/playlists/trip')) return Response.json(served);
+    if (url.includes('/network'))
+      return Response.json({ settings: { write_quorum: 2 }, nodes: online.map((healthy) => ({ healthy })) });
+    return Response.json({}, { status: url.includes('/songs/unknown') ? 404 : 503 });
+  });
 });
 afterEach(() => vi.unstubAllGlobals());
 
@@ -199,4 +205,89 @@ it('starts no download if offline mode is chosen while it waits for a removal', 
   deletion = async () => void (offline.chosen = () => true);
   await Promise.all([kept.drop(['a']), kept.resume()]);
   expect([[...audio], kept.isMissing('b')]).toEqual([[], true]);
+});
+
+it.each([[[true, false]], [[true, false, false]], [[true, true, false, false, false]]])(
+  'deletes no download on the word of a node that is cut off: %j',
+  async (nodes) => {
+    const { kept, syncDownloads, idle } = await openTab();
+    await kept.keepPlaylist({ ...playlist('trip', 'a', 'b'), changed: 'before' }).then(idle);
+    [online, served] = [nodes, { ...playlist('trip', 'a', 'c'), changed: 'after' }];
+    await syncDownloads().then(idle);
+    expect([...audio]).toEqual(['a', 'b', 'c']);
+
+    online = nodes.map(() => true);
+    await syncDownloads().then(idle);
+    expect([...audio]).toEqual(['a', 'c']);
+  },
+);
+
+it('gives up a pending download only when a node with a quorum does not know the song', async () => {
+  const { kept, idle } = await openTab();
+  transfer = () => Promise.reject(new Error('not found'));
+  online = [true, false];
+  await kept.keep([song('unknown')]).then(idle);
+  expect(kept.isMissing('unknown')).toBe(true);
+
+  online = [true, true];
+  await kept.resume();
+  expect(kept.isMissing('unknown')).toBe(false);
+});
+
+it('does not download a removed song again when its playlist is opened or grows', async () => {
+  const { kept, idle } = await openTab();
+  await kept.keepPlaylist(playlist('trip', 'a', 'b')).then(idle);
+  await kept.drop(['b']);
+  await kept.followPlaylist(playlist('trip', 'a', 'b', 'c')).then(idle);
+  expect([...audio]).toEqual(['a', 'c']);
+
+  await kept.keepPlaylist(playlist('trip', 'a', 'b', 'c')).then(idle);
+  expect([...audio]).toEqual(['a', 'c', 'b']);
+});
+
+it("keeps the finished songs when a playlist's download is cancelled", async () => {
+  const { kept, idle } = await openTab();
+  await kept.keepPlaylist(playlist('trip', 'a')).then(idle);
+  transfer = () => Promise.reject(new Error('the network is gone'));
+  await kept.followPlaylist(playlist('trip', 'a', 'b')).then(idle);
+  await kept.cancelPlaylist('trip');
+  expect([[...audio], kept.missing, settings.get('playlists')]).toEqual([['a'], [], []]);
+});
+
+it('restores downloads as they were when their removal is undone', async () => {
+  const { kept, idle } = await openTab();
+  await kept.keep([song('a')]);
+  await kept.keepPlaylist(playlist('trip', 'b')).then(idle);
+  const undo = kept.dropWithUndo([song('a'), song('b'), song('c')]);
+  await expect.poll(() => kept.songs).toEqual([]);
+  await undo().then(idle);
+  expect([...audio]).toEqual(['a', 'b']);
+  await kept.releasePlaylist('trip');
+  expect([...audio]).toEqual(['a']);
+});
+
+it('does not continue a download that another tab has cancelled', async () => {
+  const first = await openTab();
+  transfer = () => Promise.reject(new Error('the network is gone'));
+  await first.kept.keep([song('a'), song('b')]).then(first.idle);
+  await (await openTab()).kept.drop(['a']);
+  transfer = async () => {};
+  await first.syncDownloads().then(first.idle);
+  expect([...audio]).toEqual(['b']);
+});
+
+it('deletes the audio of a cancelled download that a closed page had not recorded', async () => {
+  const closed = await openTab();
+  details = () => new Promise(() => {});
+  await closed.kept.keep([song('a')]);
+  await expect.poll(() => [...audio]).toEqual(['a']);
+  await (await openTab()).kept.drop(['a']);
+  expect([...audio]).toEqual([]);
+});
+
+it('records no download whose audio another tab has just deleted', async () => {
+  const first = await openTab();
+  details = async () => (await openTab()).kept.drop(['a']).then(() => true);
+  await first.kept.keep([song('a')]).then(first.idle);
+  expect([[...records.keys()], [...audio]]).toEqual([[], []]);
 });
