@@ -16,10 +16,15 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 find_program(CCACHE ccache)
 if(CCACHE)
+  # ccache does not recognise GCC behind a wrapper named c++. It then shares no precompiled header among checkouts, and so
+  # no object either.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    set(compiler_type CCACHE_COMPILERTYPE=gcc)
+  endif()
   # GCC stores time stamps in precompiled headers, hence the sloppiness; without the base folder another
   # checkout of the same source would find nothing. Which headers a file needs is taken from the compiler (DEPEND):
   # preprocessing each file for it beforehand took 40 % of the time of compiling a header alone.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env ${compiler_type}
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
     CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ${CCACHE})
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
