@@ -17,7 +17,11 @@ endif()
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/lib/kadenza)
 foreach(name libstdc++.so.6 libgcc_s.so.1)
   kadenza_compiler_library(${name} path)
-  file(COPY_FILE ${path} ${CMAKE_BINARY_DIR}/lib/kadenza/${name} ONLY_IF_DIFFERENT)
+  # Its search path is relative to the compiler's folder. Here it could name one that others may write to, such as /tmp.
+  set(copy ${CMAKE_BINARY_DIR}/CMakeFiles/${name})
+  file(COPY_FILE ${path} ${copy})
+  file(RPATH_REMOVE FILE ${copy})
+  file(COPY_FILE ${copy} ${CMAKE_BINARY_DIR}/lib/kadenza/${name} ONLY_IF_DIFFERENT)
   install(FILES ${CMAKE_BINARY_DIR}/lib/kadenza/${name} DESTINATION lib/kadenza)
 endforeach()
 # The loader ignores $ORIGIN for a program with file capabilities, as after `setcap`.
