@@ -130,3 +130,10 @@ export async function playsFor(page: Page, seconds: number): Promise<void> {
 }
 
 export const visibleText = (page: Page, selector = 'main') => page.locator(selector).innerText();
+
+/** The ids of the songs whose audio is in the browser's cache, sorted. */
+export const downloadedIds = (page: Page): Promise<string[]> =>
+  page.evaluate(async () => {
+    const keys = await (await caches.open('kadenza-kept-1')).keys();
+    return keys.flatMap(({ url }) => /(\w+)\/audio$/.exec(url)?.[1] ?? []).sort();
+  });

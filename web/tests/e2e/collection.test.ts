@@ -8,7 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
 import type { Song } from '../../src/api/types';
-import { launch, listen, playing, signIn, visitor } from './browser';
+import { downloadedIds, launch, listen, playing, signIn, visitor } from './browser';
 import { encode, picture } from './encode';
 import { inspect, laptop, phone } from './inspect';
 import { KadenzaNode, tone, until } from './node';
@@ -250,12 +250,7 @@ it('keeps the songs that another download needs when one is removed', async () =
     await create('Second', [album[1], shared[0]]),
   ];
   const albumPath = `/album/${album[0].album_id}`;
-  const downloaded = () =>
-    page.evaluate(async () =>
-      (await (await caches.open('kadenza-kept-1')).keys())
-        .flatMap(({ url }) => /(\w+)\/audio$/.exec(url)?.[1] ?? [])
-        .sort(),
-    );
+  const downloaded = () => downloadedIds(page);
   async function toggle(path: string, name: string, left: Song[]): Promise<void> {
     await page.goto(node.url + path);
     await button(name).click();

@@ -6,7 +6,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import type { Song } from '../../src/api/types';
-import { launch, listen, playsFor, visitor } from './browser';
+import { downloadedIds, launch, listen, playsFor, visitor } from './browser';
 import { picture } from './encode';
 import { phone } from './inspect';
 import { freePort, KadenzaNode, tone } from './node';
@@ -110,6 +110,34 @@ it('follows a downloaded playlist without opening it, and has an offline switch'
   await expect.poll(titles).toEqual(['Added', ...songs.map(({ title }) => title)]);
   await button('Go online').click();
   await expect.poll(titles).toContain('Streamed');
+});
+
+it("keeps a playlist's finished songs when its download is cancelled", async () => {
+  const done = await node.upload(tone(900, 1), { title: 'Done', artist: 'Band' });
+  const stuck = await node.upload(tone(950, 1), { title: 'Stuck', artist: 'Band' });
+  const body = JSON.stringify({ name: 'Gym', songs: [done.id, stuck.id] });
+  const { id } = await node.api<{ id: string }>('/playlists', { method: 'POST', body });
+  swallows = (path) => path.includes(`${stuck.id}/audio`);
+  await page.goto(`${url}/playlist/${id}`);
+  await button('Download').click();
+  await page.getByText('1 of 2 downloaded').waitFor();
+  await button('Cancel download').click();
+  await button('Download').waitFor();
+  swallows = () => false;
+  await page.goto(`${url}/kept`);
+  await expect.poll(titles).toContain('Done');
+  expect(await titles()).not.toContain('Stuck');
+});
+
+it('downloads a song again when its removal from the library is undone', async () => {
+  const [{ id, title, album_id }] = songs;
+  await page.goto(`${url}/album/${album_id}`);
+  await button(`More options for ${title}`).click();
+  await page.getByRole('menuitem', { name: 'Remove from library' }).click();
+  await button('Remove').click();
+  await expect.poll(() => downloadedIds(page)).not.toContain(id);
+  await button('Undo').click();
+  await expect.poll(() => downloadedIds(page)).toContain(id);
 });
 
 it('installs the service worker without a reload after a request of the first attempt failed', async () => {

@@ -3,7 +3,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { launch, signIn, visitor } from './browser';
+import { downloadedIds, launch, signIn, visitor } from './browser';
 import { Cluster } from './cluster';
 import { picture } from './encode';
 import { tone, until } from './node';
@@ -14,12 +14,6 @@ let page: Page;
 let complaints: () => string[];
 let playlist: string;
 let covered: string;
-
-const downloads = () =>
-  page.evaluate(async () => {
-    const keys = await (await caches.open('kadenza-kept-1')).keys();
-    return keys.filter(({ url }) => url.endsWith('/audio')).length;
-  });
 
 beforeAll(async () => {
   const [first, second] = await cluster.grow(2);
@@ -73,7 +67,7 @@ it('keeps the downloads that an older version of their playlist lacks', async ()
   await expect.poll(storedCount).toBe(1);
   await page.goto(`${first.url}/kept`);
   await page.getByRole('button', { name: 'Play New by Test' }).waitFor();
-  expect(await downloads()).toBe(2);
+  expect(await downloadedIds(page)).toHaveLength(2);
 });
 
 it('shows the covers that the other node serves', async () => {
