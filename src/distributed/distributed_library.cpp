@@ -212,6 +212,10 @@ Task<Result<core::Song>> DistributedLibrary::song(core::SongId id, core::Deadlin
     row = co_await local_.song(id, deadline);
     if (row) co_return row;
   }
+  if (!record && record.error().code == Errc::kNotFound) {
+    // A member that has been offline since this node started was not asked.
+    if (auto offline = remote_->offline_members_error()) co_return std::unexpected(std::move(*offline));
+  }
   if (!record) co_return std::unexpected(record.error());
   if ((*record)->song.attachment) co_return row;
   co_return (*record)->song;

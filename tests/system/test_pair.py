@@ -116,6 +116,18 @@ def test_a_song_of_a_sleeping_node_names_it(cluster, next_tune):
     wait_until(lambda: home.audio(song["id"]).ok, "it plays again", 90)
 
 
+def test_a_node_that_restarts_alone_does_not_deny_a_song_that_it_missed(cluster, next_tune):
+    friend, home = cluster.grow(2)
+    wait_caught_up(home)
+    home.kill()
+    missed = unreplicated(friend.request("POST", "/songs", data=next_tune(), headers=ASYNC)).json()["song"]
+    friend.kill()
+    home.start()
+    for path in ("", "/audio"):
+        problem = assert_problem(home.get(f"/songs/{missed['id']}{path}"), 503, "unavailable")
+        assert (problem["message_id"], problem["message_args"]) == ("song_node_offline", [friend.name])
+
+
 def test_the_rest_of_a_partly_cached_song_names_the_sleeping_node(cluster, next_tune):
     home = cluster.add()
     song = home.stored(next_tune(seconds=200))
