@@ -34,7 +34,10 @@ class DelayedLan:
         queue, ports = deque(), {}
         while not self.stop.is_set():
             wait = max(0, queue[0][0] - time.monotonic()) if queue else 0.1
-            for tap in select.select(self.taps, [], [], wait)[0]:
+            readable = select.poll()  # select() refuses descriptors from 1024, which a long run reaches
+            for tap in self.taps:
+                readable.register(tap, select.POLLIN)
+            for tap, _ in readable.poll(1000 * wait):
                 frame = os.read(tap, 2048)
                 ports[frame[6:12]] = tap
                 targets = [ports[frame[:6]]] if frame[:6] in ports else [one for one in self.taps if one != tap]

@@ -13,9 +13,11 @@ def converse(command, answers, env=None, seconds=400):
                                stdin=terminal, stdout=terminal, stderr=terminal)
     os.close(terminal)
     screen, seen, answers = b"", 0, list(answers)
+    readable = select.poll()  # select() refuses descriptors from 1024, which a long run reaches
+    readable.register(keyboard, select.POLLIN)
     try:
         while True:
-            assert select.select([keyboard], [], [], seconds)[0], f"it waits after:\n{screen.decode()}"
+            assert readable.poll(1000 * seconds), f"it waits after:\n{screen.decode()}"
             try:
                 screen += os.read(keyboard, 65536)
             except OSError:  # the command has closed the terminal
