@@ -165,9 +165,16 @@ def test_a_rescue_of_a_corrupt_file_leads_to_its_earlier_version(pair, tmp_path)
 
 def test_a_restore_of_a_corrupt_file_leads_to_its_earlier_version(pair, tmp_path):
     folder_id, earlier = backed_up_twice(pair, tmp_path / "Music")
-    assert "kadenza trash list" in said(pair[0], "folder", "restore", folder_id, "--to", tmp_path / "restored")
+    restore = ("folder", "restore", folder_id, "--to", tmp_path / "restored")
+    # The friend may find the corruption by itself before the restore reads the file.
+    advice = said(pair[0], *restore)
+    assert "kadenza trash list" in advice or "--other-rips" in advice
     (entry,) = pair[0].cli_json("trash", "list")["items"]
-    said(pair[0], "trash", "restore", entry["id"], "--to", tmp_path / "restored")
+    said(pair[0], "trash", "restore", entry["id"], "--to", tmp_path / "trash")
+    assert [path.read_bytes() for path in (tmp_path / "trash").rglob("*.mp3")] == [earlier]
+
+    wait_until(lambda: "--other-rips" in said(pair[0], *restore), "the corruption is known")
+    said(pair[0], *restore, "--other-rips")
     assert [path.read_bytes() for path in (tmp_path / "restored").rglob("*.mp3")] == [earlier]
 
 
