@@ -47,7 +47,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   redacted(text);
   code_points(text, size / 2);
   if (const auto object = parse_json_object(text)) {
-    text_member(*object, "user");
+    (void)text_member(*object, "user");
     if (const auto command = listening::parse_command(*object))
       KADENZA_CHECK(command->id <= kadenza::core::kCommandIdMax && command->position.count() >= 0);
     KADENZA_CHECK(parse_json_object(boost::json::serialize(*object)));
