@@ -59,6 +59,8 @@ beforeAll(async () => {
     if (!resumable) delete from.headers.range;
     from.pipe(
       request(node.url + from.url, { method: from.method, headers: from.headers }, (answer) => {
+        // pipeline() throws if the browser has left already.
+        if (to.destroyed) return void answer.destroy();
         if (!from.url!.includes(`${song.id}/audio`))
           return void pipeline(answer, to.writeHead(answer.statusCode!, answer.headers), () => {});
         if (cutAfter < Infinity) delete answer.headers['content-length'];
