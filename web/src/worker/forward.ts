@@ -42,6 +42,11 @@ type Check = (response: Response) => boolean | Promise<boolean>;
 /** The node lives but cannot serve this: another may. */
 const worthAnother = (status: number) => status === 502 || status === 503 || status === 504;
 
+/** From a reverse proxy whose node is down. Traefik then responds with 404. A node's own errors are JSON. */
+const isProxyError = ({ status, headers }: Response) =>
+  (status === 404 || worthAnother(status)) && !headers.get('Content-Type')?.includes('json');
+const needsAnother = (response: Response) => worthAnother(response.status) || isProxyError(response);
+
 /** Whether the node has tried all that may have the song. */
 export async function saysSongIsOffline(response: Response): Promise<boolean> {
   if (response.status !== 503) return false;
@@ -137,7 +142,7 @@ export async function askWaiting(book: NodeBook, fetcher: Fetch, ask: Ask): Prom
     const [node] = book.order();
     const answered = await askOne(fetcher, node, ask, waitMs + firstAnswerMs).catch(() => undefined);
     if (ask.signal?.aborted) return answered;
-    if (answered && !worthAnother(answered.response.status) && (await hasRoute(answered.response))) return answered;
+    if (answered && !needsAnother(answered.response) && (await hasRoute(answered.response))) return answered;
     answered?.abort();
     book.failed(node);
   }
@@ -192,8 +197,9 @@ async function askInTurn(
         answered.abort();
         continue;
       }
-      book.succeeded(node, performance.now() - asked);
-      if ((ask.once || !worthAnother(answered.response.status)) && (await good(answered.response))) {
+      if (isProxyError(answered.response)) book.failed(node);
+      else book.succeeded(node, performance.now() - asked);
+      if ((ask.once || !needsAnother(answered.response)) && (await good(answered.response))) {
         second?.abort();
         return answered;
       }

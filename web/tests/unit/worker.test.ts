@@ -28,7 +28,7 @@ function bookOf(...nodes: string[]): NodeBook {
 function node(options: { dieAt?: number; hangAt?: number; status?: number; etag?: string; bytes?: Uint8Array; endEarly?: boolean } = {}) {
   const bytes = options.bytes ?? whole;
   return (init: RequestInit): Response => {
-    if (options.status) return new Response('{}', { status: options.status });
+    if (options.status) return Response.json({}, { status: options.status });
     const range = parseRange((init.headers as Record<string, string>).Range ?? null);
     const first = range?.first ?? 0;
     const last = range?.last ?? bytes.length - 1;
@@ -429,4 +429,13 @@ describe('a long poll', () => {
     controller.abort();
     expect([await asking, book.order()[0]]).toEqual([undefined, own]);
   });
+});
+
+it.each([404, 502, 503, 504])('takes a %i that is not from Kadenza for a proxy whose node is down', async (status) => {
+  const fetcher: Fetch = async (url) => (url.startsWith(own) ? new Response('no backend', { status }) : Response.json({}));
+  for (const send of [askNodes, askWaiting]) {
+    const book = bookOf(second);
+    expect((await send(book, fetcher, ask))?.node).toBe(second);
+    expect(book.order()).toEqual([second, own]);
+  }
 });
