@@ -8,13 +8,14 @@
   import { remove, restore } from '../api/corrections';
   import type { AlbumDetail, AlbumVersion, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { syncDownloads } from '../library/download_sync.svelte';
   import { kept } from '../library/kept.svelte';
   import { player } from '../player/player.svelte';
   import { current, go, reloadPage } from '../router.svelte';
   import { session } from '../session.svelte';
   import { attempt } from '../ui/attempt';
   import { confirmAction, openDialog } from '../ui/dialogs.svelte';
-  import { toast } from '../ui/toasts.svelte';
+  import { shownWithActionMs, toast } from '../ui/toasts.svelte';
   import { withVersion } from '../versions/choose';
   import { copyName } from '../versions/versions';
 
@@ -51,10 +52,16 @@
     confirmAction(t('removed.confirm', { title }), text, t('action.remove'), async () => {
       await remove(subject, id);
       for (const { key, song } of [...player.queue.entries].reverse()) if (ids.includes(song.id)) player.remove(key);
-      const downloadAgain = kept.dropWithUndo(songsOf(target));
+      // Downloaded playlists learn of the removal first, so that they fetch a restored song again.
+      void syncDownloads();
+      // Undo may fail, and the download may be the only reachable copy.
+      const deletion = setTimeout(() => void kept.drop(ids), shownWithActionMs);
       toast(t('removed.done', { title }), {
         label: t('action.undo'),
-        run: () => attempt(() => restore(subject, id).then(downloadAgain).then(reloadPage)),
+        run() {
+          clearTimeout(deletion);
+          void attempt(() => restore(subject, id).then(reloadPage));
+        },
       });
       if (subject === 'albums' && current().path.startsWith('/album/')) go('/albums', { replace: true });
       else reloadPage();

@@ -375,6 +375,8 @@ export const messages = {
   'kept.is': 'Downloaded',
   'kept.done': { one: '{n} song downloaded', other: '{n} songs downloaded' },
   'kept.failed': 'Couldn’t download “{title}”. Check your connection and try again.',
+  'kept.failed.offline': 'Couldn’t download “{title}”: no online server has it. Offline: {nodes}.',
+  'kept.failed.unreadable': 'Couldn’t download “{title}”: no server can read it.',
   'kept.empty': 'To listen offline, choose Download on an album, playlist or song.',
   'kept.off': 'Downloads need a trusted HTTPS connection.',
   'kept.why': 'Learn more',

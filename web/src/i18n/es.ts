@@ -372,6 +372,8 @@ export const messages: Messages = {
   'kept.is': 'Descargada',
   'kept.done': { one: '{n} canción descargada', other: '{n} canciones descargadas' },
   'kept.failed': 'No se ha podido descargar «{title}». Comprueba tu conexión e inténtalo de nuevo.',
+  'kept.failed.offline': 'No se ha podido descargar «{title}»: ningún servidor conectado la tiene. Sin conexión: {nodes}.',
+  'kept.failed.unreadable': 'No se ha podido descargar «{title}»: ningún servidor puede leerla.',
   'kept.empty': 'Para escuchar sin conexión, elige Descargar en un álbum, una lista o una canción.',
   'kept.off': 'Las descargas necesitan una conexión HTTPS de confianza.',
   'kept.why': 'Más información',

@@ -11,6 +11,7 @@ import {
   problemOf,
 } from '../api/client';
 import type { DerivedFacts, Lyrics, Song } from '../api/types';
+import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { link } from '../player/quality/link';
 import { downloadTranscoding } from '../player/transcoding';
@@ -23,6 +24,18 @@ const coverPixels = 768;
 const detailsTimeoutMs = 60_000;
 
 type Progress = (share: number) => void;
+
+/** The connection works, but no node can serve the song. The message is for the listener. */
+class Unreadable extends Error {
+  override name = 'Unreadable';
+  constructor({ title }: Song, verdict: 'refused' | { offlineNodes: string }) {
+    super(
+      verdict === 'refused'
+        ? t('kept.failed.unreadable', { title })
+        : t('kept.failed.offline', { title, nodes: verdict.offlineNodes }),
+    );
+  }
+}
 
 /** An original is checked against its hash. */
 async function fetchAudio(
@@ -60,7 +73,7 @@ export async function downloadAudio(
     const verdict = signal.aborted || (await probeAudio(song, null));
     const isUnreadable = verdict === 'refused' || typeof verdict === 'object';
     const [copy] = isUnreadable ? await otherCopies(song.id) : [];
-    if (!copy) throw error;
+    if (!copy) throw isUnreadable ? new Unreadable(song, verdict) : error;
     return { ...(await fetchAudio(copy, convert, signal, onprogress)), isOriginal: false };
   });
   signal.throwIfAborted();

@@ -5,18 +5,29 @@ import { untrack } from 'svelte';
 import { getFromNode, type ApiError } from '../api/client';
 import type { Playlist, PlaylistInfo } from '../api/personal';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+import type { StoredPlaylist } from '../storage/database';
 import { connection } from './connection.svelte';
 import { kept } from './kept.svelte';
 
 const followEveryMs = 5 * 60_000;
 
-async function follow(stored: Playlist): Promise<void> {
+async function noteMissing(id: string): Promise<void> {
+  const { isDeleted } = await import('../playlists/absence');
+  const before = downloadedPlaylists.get(id);
+  if (before && (await isDeleted(before))) return kept.releasePlaylist(id);
+  await kept.reload();
+  const stored = downloadedPlaylists.get(id);
+  if (stored && !stored.missingSince) await downloadedPlaylists.put({ ...stored, missingSince: Date.now() });
+}
+
+async function follow(stored: StoredPlaylist): Promise<void> {
   const path = `/playlists/${stored.id}`;
   try {
     const { changed, song_count, duration_ms } = await getFromNode<PlaylistInfo>(`${path}?entries=0`);
     // A random smart playlist differs at every read, so it is renewed only when its length changes or it is opened.
     const redrawn = JSON.stringify(stored.rules?.sort ?? '').includes('random');
     if (
+      ![stored, ...stored.entries].some(({ missingSince }) => missingSince) &&
       changed === stored.changed &&
       song_count === stored.song_count &&
       (redrawn || duration_ms === stored.duration_ms)
@@ -24,7 +35,7 @@ async function follow(stored: Playlist): Promise<void> {
       return;
     await kept.followPlaylist(await getFromNode<Playlist>(path));
   } catch (error) {
-    if ((error as ApiError).problem?.message_id === 'playlist_not_found') await kept.releasePlaylist(stored.id);
+    if ((error as ApiError).problem?.message_id === 'playlist_not_found') await noteMissing(stored.id).catch(() => {});
   }
 }
 

@@ -3,7 +3,6 @@ import { SvelteMap } from 'svelte/reactivity';
 
 import { getFromNode, offline, type ApiError } from '../api/client';
 import type { Playlist } from '../api/personal';
-import { hasQuorum } from '../api/quorum';
 import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
@@ -53,8 +52,12 @@ class Kept {
    * waits for this first, and then decides without another await.
    */
   #dropping = Promise.resolve();
+  /** Tells other tabs that downloads were cancelled. */
+  #tabs: BroadcastChannel | undefined;
 
   async start(): Promise<void> {
+    this.#tabs ??= new BroadcastChannel('kadenza.downloads');
+    this.#tabs.onmessage = () => void this.reload();
     const [wanted] = await Promise.all([setting('wanted').catch(() => []), this.reload()]);
     // The last page may have been closed after it stored a playlist, and before it stored the wishes for its songs.
     const unfinished = downloadedPlaylists.songs.filter(({ id }) => this.isPlaylistOnly(id) && !this.has(id));
@@ -136,15 +139,16 @@ class Kept {
     const declined = cause === 'follow' ? this.#declinedOf(playlist.id) : new Set();
     const songs = playlist.entries.map(({ song }) => song).filter(({ id, removed }) => !removed && !declined.has(id));
     const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id));
+    for (const entry of playlist.entries) entry.declined = declined.has(entry.song.id);
     // Writes commit in this order, so start() finds the marks of every stored playlist.
     await Promise.all([this.#mark(added, true), downloadedPlaylists.put(playlist), this.#dropUnneeded(), this.#want(songs)]);
   }
 
   /** The songs of a downloaded playlist whose own download the listener has removed. */
   #declinedOf(playlistId: string): Set<string> {
-    const songs = downloadedPlaylists.get(playlistId)!.entries.map(({ song }) => song);
-    const declined = songs.filter(({ id, removed }) => !removed && !this.has(id) && !this.#wanted.has(id) && !this.isPlaylistOnly(id));
-    return new Set(declined.map(({ id }) => id));
+    const { entries } = downloadedPlaylists.get(playlistId)!;
+    const ids = entries.filter(({ song, declined }) => declined || !song.removed).map(({ song }) => song.id);
+    return new Set(ids.filter((id) => !this.has(id) && !this.#wanted.has(id) && !this.isPlaylistOnly(id)));
   }
 
   /** As with an album, the finished songs stay. */
@@ -170,6 +174,8 @@ class Kept {
 
   #lacksAudio(song: Song): boolean {
     const here = this.get(song.id);
+    // A stale node lists the audio from before a replacement.
+    if ((here?.song.generation ?? 0) > (song.generation ?? 0)) return false;
     return here?.song.audio_hash !== song.audio_hash || (this.#converted.has(song.id) && !here.transcodedBytes);
   }
 
@@ -258,11 +264,12 @@ class Kept {
     }
   }
 
-  async #failed(song: Song, { name }: Error): Promise<void> {
-    if (!this.#reported.has(song.id)) toast(name === 'QuotaExceededError' ? t('kept.full') : t('kept.failed', { title: song.title }));
+  async #failed(song: Song, { name, message }: Error): Promise<void> {
+    const text = name === 'Unreadable' ? message : t('kept.failed', { title: song.title });
+    if (!this.#reported.has(song.id)) toast(name === 'QuotaExceededError' ? t('kept.full') : text);
     this.#reported.add(song.id);
-    // It may have been replaced or removed since the wish.
-    const now = await getFromNode<Song>(`/songs/${song.id}`).catch(async (error: ApiError) => (error.status === 404 && (await hasQuorum()) ? null : song));
+    // It may have been replaced or removed since the wish. Any other 404 comes from a stale node or a proxy.
+    const now = await getFromNode<Song>(`/songs/${song.id}`).catch((error: ApiError) => (error.problem?.message_id === 'song_not_found' ? null : song));
     if (!this.#wanted.delete(song.id)) return;
     // At the end, so that a few songs of an offline node do not hold up the rest.
     if (now) this.#wanted.set(song.id, now);
@@ -302,17 +309,6 @@ class Kept {
     return removal;
   }
 
-  /** Like drop(). The result downloads the same songs again. */
-  dropWithUndo(songs: Song[]): () => Promise<void> {
-    const downloads = songs.filter(({ id }) => this.has(id) || this.#wanted.has(id));
-    const playlistOnly = downloads.map(({ id }) => id).filter((id) => this.isPlaylistOnly(id));
-    void this.drop(songs.map(({ id }) => id));
-    return async () => {
-      await this.#dropping;
-      await Promise.all([this.#mark(playlistOnly, true), this.#want(downloads)]);
-    };
-  }
-
   #cancel(id: string): void {
     this.#wanted.delete(id);
     if (this.#transfer?.id === id) this.interrupt();
@@ -323,6 +319,7 @@ class Kept {
     const unfinished = ids.filter((id) => this.isMissing(id));
     for (const id of ids) this.#cancel(id);
     await this.#storeWishes([], new Set(ids));
+    this.#tabs?.postMessage(null);
     const dropped = new Set(ids.filter((id) => this.has(id)));
     for (const id of dropped) await Promise.all([removeKept(id), removeBytes(id)]);
     // A page that is closed during a download may leave audio without a record.

@@ -44,6 +44,8 @@ class Annotations {
   #work: Promise<void> = Promise.resolve();
   /** Resolves when the copy in this browser has been read. */
   restored: Promise<void> = Promise.resolve();
+  /** The stars that the listener has taken on this page. */
+  readonly unstarred = new Set<Key>();
 
   open(user: string): void {
     this.#user = user;
@@ -58,6 +60,7 @@ class Annotations {
     this.#user = null;
     this.#pending = [];
     this.#confirmed.clear();
+    this.unstarred.clear();
   }
 
   /** Sends the pending changes, then reads the server's state. */
@@ -88,7 +91,9 @@ class Annotations {
 
   toggleStar(kind: api.Kind, id: string): Promise<void> {
     const starred = this.of(kind, id).starred ? null : new Date().toISOString();
-    return this.#change({ key: `${kind}/${id}`, change: { starred } });
+    const key: Key = `${kind}/${id}`;
+    this.unstarred[starred ? 'delete' : 'add'](key);
+    return this.#change({ key, change: { starred } });
   }
 
   rate(kind: api.Kind, id: string, rating: number): Promise<void> {

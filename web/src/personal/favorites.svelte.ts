@@ -31,11 +31,18 @@ export async function favoritesPage(offset: string | null, read = get): Promise<
   return { items: [...items, ...removed], next: more ? String(Number(offset) + pageSizeMax) : null, partial: false };
 }
 
+/** While songs are held for an offline node, the stored version stays behind. */
+const askAgainMs = 5 * 60_000;
+let asked = { version: '', at: 0 };
+
 /** Brings downloaded favorites up to date. It asks only a node, since the downloads would confirm themselves. */
 export async function followFavorites(): Promise<void> {
   await annotations.restored;
   const [stored, version] = [downloadedPlaylists.get(favoritesId), starsVersion('songs')];
   if (!stored || stored.changed === version) return;
+  const holdsSongs = stored.entries.some(({ missingSince }) => missingSince);
+  if (holdsSongs && asked.version === version && Date.now() - asked.at < askAgainMs) return;
+  asked = { version, at: Date.now() };
   const read = <T>(path: string, query: Query = {}): Promise<T> => getFromNode<T>(withQuery(path, query));
   const songs = await allPages((offset) => favoritesPage(offset, read)).catch(() => null);
   if (songs && version === starsVersion('songs')) await kept.followPlaylist(favoritesPlaylist(songs, version));

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import type { Playlist } from '../api/personal';
 import type { Song } from '../api/types';
 import { session } from '../session.svelte';
-import { setSetting, setting, type KeptPlaylist } from '../storage/database';
+import { setSetting, setting, type KeptPlaylist, type StoredPlaylist } from '../storage/database';
 
 /** The favorite songs are stored like a playlist, under this id. */
 export const favoritesId = 'favorites';
@@ -18,13 +17,13 @@ class DownloadedPlaylists {
   }
 
   /** Those of the signed-in user, without the favorites. */
-  get mine(): Playlist[] {
+  get mine(): StoredPlaylist[] {
     return this.#all
       .filter(({ user, playlist }) => user === session.originalName && playlist.id !== favoritesId)
       .map(({ playlist }) => playlist);
   }
 
-  get(id: string): Playlist | undefined {
+  get(id: string): StoredPlaylist | undefined {
     return this.#all.find(({ user, playlist }) => user === session.originalName && playlist.id === id)?.playlist;
   }
 
@@ -37,7 +36,7 @@ class DownloadedPlaylists {
     return this.#all.flatMap(({ playlist }) => playlist.entries.map(({ song }) => song));
   }
 
-  put(playlist: Playlist): Promise<void> {
+  put(playlist: StoredPlaylist): Promise<void> {
     return this.#store([...this.#without(playlist.id), { user: session.originalName!, playlist }]);
   }
 

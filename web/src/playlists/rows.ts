@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // A playlist as this device shows and downloads it.
 import { request } from '../api/client';
-import type { Playlist } from '../api/personal';
-import { hasQuorum } from '../api/quorum';
+import type { Playlist, PlaylistEntry } from '../api/personal';
 import type { Song } from '../api/types';
 import { asDownloaded } from '../library/copies';
 import { kept } from '../library/kept.svelte';
+import { annotations } from '../personal/annotations.svelte';
+import type { StoredPlaylist } from '../storage/database';
+import { allNodesOnline, isPastGrace } from './absence';
 import { downloadedPlaylists, favoritesId } from './downloaded.svelte';
 
 /** The rest waits for the next update. */
@@ -20,22 +22,39 @@ export function withAllRows(playlist: Playlist): Playlist {
   return { ...playlist, entries, removed_entries: [] };
 }
 
+/** Whether the listener is known to have removed the entry, so that its absence is not a stale node's. */
+function wasEditedOut({ song }: PlaylistEntry, stored: Playlist, listed: Playlist): boolean {
+  if (listed.id === favoritesId) return annotations.unstarred.has(`songs/${song.id}`);
+  return !listed.smart && Date.parse(listed.changed) > Date.parse(stored.changed);
+}
+
 /**
  * What to store of a downloaded playlist. Smart playlists and favorites stop listing a song that is removed from the
- * library, but its download may be the last copy, so that stays. So does every song that a cut-off node omits.
+ * library, but its download may be the last copy, so that stays. So does a song that the node may have missed.
  */
-export async function forDownload(listed: Playlist): Promise<Playlist> {
+export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   const playlist = withAllRows(listed);
   const ids = new Set(playlist.entries.map(({ song }) => song.id));
   const stored = downloadedPlaylists.get(playlist.id);
-  const omitted = stored?.entries.filter(({ song }) => !ids.has(song.id)) ?? [];
+  if (!stored) return playlist;
+  const omitted = stored.entries.filter(({ song }) => !ids.has(song.id));
+  let doubtful = omitted.filter((entry) => !wasEditedOut(entry, stored, playlist) && !isPastGrace(entry));
+  if (doubtful.length > 0 && (await allNodesOnline())) doubtful = [];
+  const held = new Set(doubtful);
+  const dropped = omitted.filter((entry) => !held.has(entry) && kept.has(entry.song.id));
+  const entries = [
+    ...playlist.entries,
+    ...doubtful.map((entry) => ({ ...entry, missingSince: entry.missingSince ?? Date.now() })),
+    ...(playlist.smart || playlist.id === favoritesId ? await removedFromLibrary(dropped) : []),
+  ];
   // Keeping the stored `changed` makes the next update ask again.
-  if (stored && omitted.length > 0 && !(await hasQuorum()))
-    return { ...playlist, changed: stored.changed, entries: [...playlist.entries, ...omitted] };
-  const dropped = omitted.filter(({ song }) => kept.has(song.id));
-  if (dropped.length === 0 || !(playlist.smart || playlist.id === favoritesId)) return playlist;
+  return { ...playlist, changed: held.size > 0 ? stored.changed : playlist.changed, entries };
+}
+
+async function removedFromLibrary(dropped: PlaylistEntry[]): Promise<StoredPlaylist['entries']> {
+  if (dropped.length === 0) return [];
   const songs = dropped.slice(0, lookupMax).map(({ song }) => song.id);
   const { items } = await request<{ items: Song[] }>('POST', '/songs/lookup', { songs }).catch(() => ({ items: [] }));
   const present = new Set(items.map(({ id }) => id));
-  return { ...playlist, entries: [...playlist.entries, ...dropped.filter(({ song }) => !present.has(song.id))] };
+  return dropped.filter(({ song }) => !present.has(song.id)).map((entry) => ({ ...entry, missingSince: undefined }));
 }

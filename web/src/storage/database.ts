@@ -22,9 +22,15 @@ export interface RememberedNode {
   away?: boolean;
 }
 
+/** `missingSince`: when a node first did not list it. `declined`: the listener has removed the song's download. */
+export interface StoredPlaylist extends Playlist {
+  missingSince?: number;
+  entries: (Playlist['entries'][number] & { missingSince?: number; declined?: boolean })[];
+}
+
 export interface KeptPlaylist {
   user: string;
-  playlist: Playlist;
+  playlist: StoredPlaylist;
 }
 
 interface Settings {

@@ -7,7 +7,7 @@ export interface Toast {
 }
 
 const shownMs = 4_500;
-const shownWithActionMs = 10_000;
+export const shownWithActionMs = 10_000;
 let next = 1;
 let shown = $state.raw<Toast[]>([]);
 

@@ -129,15 +129,22 @@ it("keeps a playlist's finished songs when its download is cancelled", async () 
   expect(await titles()).not.toContain('Stuck');
 });
 
-it('downloads a song again when its removal from the library is undone', async () => {
-  const [{ id, title, album_id }] = songs;
-  await page.goto(`${url}/album/${album_id}`);
-  await button(`More options for ${title}`).click();
-  await page.getByRole('menuitem', { name: 'Remove from library' }).click();
-  await button('Remove').click();
-  await expect.poll(() => downloadedIds(page)).not.toContain(id);
-  await button('Undo').click();
-  await expect.poll(() => downloadedIds(page)).toContain(id);
+it('deletes the download of a song that is removed from the library only when Undo has expired', async () => {
+  const [undone, removed] = songs;
+  for (const { title, album_id, id } of [undone, removed]) {
+    await page.evaluate((path) => {
+      history.pushState(null, '', path);
+      dispatchEvent(new PopStateEvent('popstate'));
+    }, `/album/${album_id}`);
+    await button(`More options for ${title}`).click();
+    await page.getByRole('menuitem', { name: 'Remove from library' }).click();
+    await button('Remove').click();
+    await button('Undo').waitFor();
+    expect(await downloadedIds(page)).toContain(id);
+    if (id === undone.id) await button('Undo').click();
+  }
+  await expect.poll(() => downloadedIds(page), { timeout: 30_000 }).not.toContain(removed.id);
+  expect(await downloadedIds(page)).toContain(undone.id);
 });
 
 it('installs the service worker without a reload after a request of the first attempt failed', async () => {

@@ -15,8 +15,22 @@ const audio = new Set<string>();
 let transfer: () => Promise<void>;
 let details: () => Promise<boolean>;
 let deletion: (() => Promise<void>) | undefined;
-let served: Playlist;
+let served: Playlist | undefined;
 let online: boolean[];
+let laptops: boolean[];
+let songResponse: () => Response;
+let channels: FakeChannel[];
+
+/** Delivers nothing unless a test calls it, like a tab that the browser has frozen. */
+class FakeChannel {
+  onmessage = () => {};
+  postMessage = () => {};
+  constructor() {
+    channels.push(this);
+  }
+}
+const notFound = (message_id: string) => Response.json({ message_id }, { status: 404 });
+const afterDays = (days: number) => vi.setSystemTime(Date.now() + days * 86_400_000);
 
 vi.mock('../../src/middleware.svelte', () => ({ middleware: {} }));
 vi.mock('../../src/router.svelte', () => ({}));
@@ -56,15 +70,25 @@ beforeEach(() => {
   details = async () => true;
   deletion = undefined;
   vi.stubGlobal('navigator', {});
-  online = [true, true, false];
+  [online, laptops, channels] = [[true, true, true], [false], []];
+  songResponse = () => Response.json({}, { status: 503 });
+  vi.stubGlobal('BroadcastChannel', FakeChannel);
   vi.stubGlobal('fetch', async (url: string) => {
-    if (url.includes('/playlists/trip')) return Response.json(served);
-    if (url.includes('/network'))
-      return Response.json({ settings: { write_quorum: 2 }, nodes: online.map((healthy) => ({ healthy })) });
-    return Response.json({}, { status: url.includes('/songs/unknown') ? 404 : 503 });
+    if (url.includes('/playlists/trip')) return served ? Response.json(served) : notFound('playlist_not_found');
+    if (url.endsWith('/star')) return new Response(null, { status: 204 });
+    if (url.endsWith('/songs/lookup')) return Response.json({ items: [song('a'), song('b')] });
+    if (!url.includes('/network')) return songResponse();
+    const nodes = [
+      ...online.map((healthy) => ({ healthy, capacity_bytes: 1e9 })),
+      ...laptops.map((healthy) => ({ healthy, capacity_bytes: 0 })),
+    ];
+    return Response.json({ settings: { write_quorum: 2 }, nodes });
   });
 });
-afterEach(() => vi.unstubAllGlobals());
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.useRealTimers();
+});
 
 it('keeps a song that one tab has finished when its download fails in the other', async () => {
   const [slow, fast] = [await openTab(), await openTab()];
@@ -207,31 +231,137 @@ it('starts no download if offline mode is chosen while it waits for a removal', 
   expect([[...audio], kept.isMissing('b')]).toEqual([[], true]);
 });
 
-it.each([[[true, false]], [[true, false, false]], [[true, true, false, false, false]]])(
-  'deletes no download on the word of a node that is cut off: %j',
-  async (nodes) => {
-    const { kept, syncDownloads, idle } = await openTab();
-    await kept.keepPlaylist({ ...playlist('trip', 'a', 'b'), changed: 'before' }).then(idle);
-    [online, served] = [nodes, { ...playlist('trip', 'a', 'c'), changed: 'after' }];
-    await syncDownloads().then(idle);
-    expect([...audio]).toEqual(['a', 'b', 'c']);
+const [earlier, now, later] = ['2027-01-01T10:00:00Z', '2027-01-01T11:00:00Z', '2027-01-01T12:00:00Z'];
 
-    online = nodes.map(() => true);
-    await syncDownloads().then(idle);
-    expect([...audio]).toEqual(['a', 'c']);
-  },
-);
+it.each([
+  { nodes: [true, false], awake: [] },
+  { nodes: [true, true, false], awake: [] },
+  { nodes: [true, false, false], awake: [true] },
+])('keeps the downloads that an older playlist lacks while a storing node is offline: %j', async ({ nodes, awake }) => {
+  const { kept, syncDownloads, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'b'), changed: now }).then(idle);
+  [online, laptops, served] = [nodes, awake, { ...playlist('trip', 'a', 'c'), changed: earlier }];
+  await syncDownloads().then(idle);
+  expect([...audio]).toEqual(['a', 'b', 'c']);
 
-it('gives up a pending download only when a node with a quorum does not know the song', async () => {
+  [online, laptops] = [nodes.map(() => true), [false]];
+  await syncDownloads().then(idle);
+  expect([...audio]).toEqual(['a', 'c']);
+});
+
+it('follows a newer playlist while a node is offline', async () => {
+  const { kept, syncDownloads, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'b'), changed: now }).then(idle);
+  [online, served] = [[true, false], { ...playlist('trip', 'a'), changed: later }];
+  await syncDownloads().then(idle);
+  expect([...audio]).toEqual(['a']);
+});
+
+it('keeps a song that left a smart playlist for a week if a node stays offline', async () => {
+  const { kept, syncDownloads, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'b'), smart: true, changed: now }).then(idle);
+  [online, served] = [[true, false], { ...playlist('trip', 'a'), smart: true, changed: later }];
+  for (const days of [0, 6]) {
+    afterDays(days);
+    await syncDownloads();
+    expect([...audio]).toEqual(['a', 'b']);
+  }
+  afterDays(2);
+  await syncDownloads();
+  expect([...audio]).toEqual(['a']);
+});
+
+it('removes a favorite whose star this tab took, and no other, while a node is offline', async () => {
+  const { kept, idle } = await openTab();
+  const stored = new Map<string, string>();
+  vi.stubGlobal('localStorage', { getItem: stored.get.bind(stored), setItem: stored.set.bind(stored) });
+  settings.set('annotations/ana', [['songs/a', { starred: now }]]);
+  const { annotations } = await import('../../src/personal/annotations.svelte');
+  annotations.open('ana');
+  await annotations.restored;
+  await kept.keepPlaylist(playlist('favorites', 'a', 'b')).then(idle);
+  online = [true, false];
+  await annotations.toggleStar('songs', 'a');
+  await kept.followPlaylist(playlist('favorites'));
+  expect([...audio]).toEqual(['b']);
+});
+
+it('keeps a playlist that a node does not know, until all nodes have been online for a while', async () => {
+  const { kept, syncDownloads, idle } = await openTab();
+  await kept.keepPlaylist(playlist('trip', 'a')).then(idle);
+  served = undefined;
+  for (const otherIsOnline of [false, false, true, false, true]) {
+    online = [true, otherIsOnline];
+    await syncDownloads();
+    expect([...audio]).toEqual(['a']);
+    afterDays(0.01);
+  }
+  await syncDownloads();
+  expect([[...audio], settings.get('playlists')]).toEqual([[], []]);
+});
+
+it('removes a playlist that has been unknown for a whole week while a node is offline', async () => {
+  const { kept, syncDownloads, idle } = await openTab();
+  online = [true, false];
+  const trip = playlist('trip', 'a');
+  await kept.keepPlaylist(trip).then(idle);
+  for (served of [undefined, trip, undefined, undefined]) {
+    await syncDownloads();
+    expect([...audio]).toEqual(['a']);
+    afterDays(4);
+  }
+  await syncDownloads();
+  expect([[...audio], settings.get('playlists')]).toEqual([[], []]);
+});
+
+it.each([
+  ['a node has never seen the song', () => notFound('replica_not_found'), true],
+  ['a proxy has no backend', () => new Response('404 page not found', { status: 404 }), true],
+  ['a node knows that the song was removed', () => notFound('song_not_found'), false],
+])('gives up a pending download only for a removed song: %s', async (_, response, stays) => {
   const { kept, idle } = await openTab();
   transfer = () => Promise.reject(new Error('not found'));
-  online = [true, false];
-  await kept.keep([song('unknown')]).then(idle);
-  expect(kept.isMissing('unknown')).toBe(true);
+  songResponse = response;
+  await kept.keep([song('a')]).then(idle);
+  expect(kept.isMissing('a')).toBe(stays);
+});
 
-  online = [true, true];
-  await kept.resume();
-  expect(kept.isMissing('unknown')).toBe(false);
+it('does not replace a download with the audio that a stale node lists', async () => {
+  const { kept, idle } = await openTab();
+  const withAudio = (generation: number) => ({
+    ...playlist('trip', 'a'),
+    entries: [{ id: 'a', song: { ...song('a'), generation, audio_hash: `audio ${generation}` } }],
+  });
+  await kept.keepPlaylist(withAudio(1)).then(idle);
+  await kept.followPlaylist(withAudio(0)).then(idle);
+  expect(kept.get('a')?.song.audio_hash).toBe('audio 1');
+  await kept.followPlaylist(withAudio(2)).then(idle);
+  expect(kept.get('a')?.song.audio_hash).toBe('audio 2');
+});
+
+it('remembers a removed download while its song is in the trash', async () => {
+  const { kept, idle } = await openTab();
+  const trip = playlist('trip', 'a');
+  await kept.keepPlaylist(trip).then(idle);
+  await kept.drop(['a']);
+  await kept.followPlaylist({ ...trip, entries: [{ id: 'a', song: { ...song('a'), removed: now } }] }).then(idle);
+  await kept.followPlaylist(trip).then(idle);
+  expect([...audio]).toEqual([]);
+});
+
+it('stops a running download that another tab cancels', async () => {
+  const first = await openTab();
+  let finish = () => {};
+  const started = (transfer = vi.fn(() => new Promise<void>((done) => (finish = done))));
+  await first.kept.keep([song('a'), song('b')]);
+  await vi.waitUntil(() => started.mock.calls.length, 60_000);
+  const second = await openTab();
+  channels[1].postMessage = () => channels[0].onmessage();
+  await second.kept.drop(['a', 'b']);
+  await expect.poll(() => first.kept.missing).toEqual([]);
+  finish();
+  await first.idle();
+  expect([[...audio], started.mock.calls.length]).toEqual([[], 1]);
 });
 
 it('does not download a removed song again when its playlist is opened or grows', async () => {
@@ -252,18 +382,6 @@ it("keeps the finished songs when a playlist's download is cancelled", async () 
   await kept.followPlaylist(playlist('trip', 'a', 'b')).then(idle);
   await kept.cancelPlaylist('trip');
   expect([[...audio], kept.missing, settings.get('playlists')]).toEqual([['a'], [], []]);
-});
-
-it('restores downloads as they were when their removal is undone', async () => {
-  const { kept, idle } = await openTab();
-  await kept.keep([song('a')]);
-  await kept.keepPlaylist(playlist('trip', 'b')).then(idle);
-  const undo = kept.dropWithUndo([song('a'), song('b'), song('c')]);
-  await expect.poll(() => kept.songs).toEqual([]);
-  await undo().then(idle);
-  expect([...audio]).toEqual(['a', 'b']);
-  await kept.releasePlaylist('trip');
-  expect([...audio]).toEqual(['a']);
 });
 
 it('does not continue a download that another tab has cancelled', async () => {
