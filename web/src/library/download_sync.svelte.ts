@@ -26,11 +26,12 @@ async function follow(stored: StoredPlaylist): Promise<void> {
     const { changed, song_count, duration_ms } = await getFromNode<PlaylistInfo>(`${path}?entries=0`);
     // A random smart playlist differs at every read, so it is renewed only when its length changes or it is opened.
     const redrawn = JSON.stringify(stored.rules?.sort ?? '').includes('random');
+    const holdsSongs = stored.entries.some(({ missingSince }) => missingSince);
     if (
-      ![stored, ...stored.entries].some(({ missingSince }) => missingSince) &&
+      !stored.missingSince &&
       changed === stored.changed &&
       song_count === stored.song_count &&
-      (redrawn || duration_ms === stored.duration_ms)
+      (redrawn || (duration_ms === stored.duration_ms && !holdsSongs))
     )
       return;
     await kept.followPlaylist(await getFromNode<Playlist>(path));

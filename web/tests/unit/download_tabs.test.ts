@@ -271,6 +271,16 @@ it('keeps a song that left a smart playlist for a week if a node stays offline',
   expect([...audio]).toEqual(['a']);
 });
 
+it('does not draw a random playlist again at each update while a node is offline', async () => {
+  const { kept, syncDownloads, idle } = await openTab();
+  const draw = (id: string) => ({ ...playlist('trip', id), smart: true, rules: { sort: 'random' } });
+  await kept.keepPlaylist(draw('a')).then(idle);
+  [online, served] = [[true, false], draw('c')];
+  await kept.followPlaylist(draw('b')).then(idle);
+  await syncDownloads().then(idle);
+  expect([...audio]).toEqual(['a', 'b']);
+});
+
 it('removes a favorite whose star this tab took, and no other, while a node is offline', async () => {
   const { kept, idle } = await openTab();
   const stored = new Map<string, string>();
