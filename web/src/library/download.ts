@@ -16,6 +16,7 @@ import { middleware } from '../middleware.svelte';
 import { link } from '../player/quality/link';
 import { downloadTranscoding } from '../player/transcoding';
 import { keptDetails, putAudio, putDetails } from '../storage/kept';
+import { Explained } from '../ui/attempt';
 import { hashOf } from './base32';
 import { isPlayable, withFlacLength } from './playable';
 import { transfer } from './transfer';
@@ -25,17 +26,13 @@ const detailsTimeoutMs = 60_000;
 
 type Progress = (share: number) => void;
 
-/** The connection works, but no node can serve the song. The message is for the listener. */
-class Unreadable extends Error {
-  override name = 'Unreadable';
-  constructor({ title }: Song, verdict: 'refused' | { offlineNodes: string }) {
-    super(
-      verdict === 'refused'
-        ? t('kept.failed.unreadable', { title })
-        : t('kept.failed.offline', { title, nodes: verdict.offlineNodes }),
-    );
-  }
-}
+/** For a song that no node can serve, although the connection works. */
+const unreadable = ({ title }: Song, verdict: 'refused' | { offlineNodes: string }) =>
+  new Explained(
+    verdict === 'refused'
+      ? t('kept.failed.unreadable', { title })
+      : t('kept.failed.offline', { title, nodes: verdict.offlineNodes }),
+  );
 
 /** An original is checked against its hash. */
 async function fetchAudio(
@@ -73,7 +70,7 @@ export async function downloadAudio(
     const verdict = signal.aborted || (await probeAudio(song, null));
     const isUnreadable = verdict === 'refused' || typeof verdict === 'object';
     const [copy] = isUnreadable ? await otherCopies(song.id) : [];
-    if (!copy) throw isUnreadable ? new Unreadable(song, verdict) : error;
+    if (!copy) throw isUnreadable ? unreadable(song, verdict) : error;
     return { ...(await fetchAudio(copy, convert, signal, onprogress)), isOriginal: false };
   });
   signal.throwIfAborted();

@@ -10,6 +10,7 @@ import { downloadedPlaylists } from '../playlists/downloaded.svelte';
 import { go } from '../router.svelte';
 import { keptSong, keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong } from '../storage/database';
 import { keptAudio, removeBytes } from '../storage/kept';
+import { Explained } from '../ui/attempt';
 import { toast } from '../ui/toasts.svelte';
 
 /** After this many failures in a row the connection is taken to be down. */
@@ -264,9 +265,9 @@ class Kept {
     }
   }
 
-  async #failed(song: Song, { name, message }: Error): Promise<void> {
-    const text = name === 'Unreadable' ? message : t('kept.failed', { title: song.title });
-    if (!this.#reported.has(song.id)) toast(name === 'QuotaExceededError' ? t('kept.full') : text);
+  async #failed(song: Song, failure: Error): Promise<void> {
+    const text = failure instanceof Explained ? failure.message : t('kept.failed', { title: song.title });
+    if (!this.#reported.has(song.id)) toast(failure.name === 'QuotaExceededError' ? t('kept.full') : text);
     this.#reported.add(song.id);
     // It may have been replaced or removed since the wish. Any other 404 comes from a stale node or a proxy.
     const now = await getFromNode<Song>(`/songs/${song.id}`).catch((error: ApiError) => (error.problem?.message_id === 'song_not_found' ? null : song));
