@@ -105,6 +105,29 @@ def test_the_advice_for_a_lost_song_brings_it_back(new_node, tmp_path):
     assert owner.audio(song["id"]).content == path.read_bytes()
 
 
+def test_the_advice_for_a_lost_song_without_tags_brings_it_back(new_node, tmp_path):
+    """Its names were guessed from its place in the folder, so a guess from another path would add a second song."""
+    owner = new_node()
+    path, spare = tmp_path / "music/Ana/Tides/01 Ebb.mp3", tmp_path / "usb/track.mp3"
+    for file in (path, spare):
+        file.parent.mkdir(parents=True)
+        file.write_bytes(mp3.melody(1))
+    add(owner, tmp_path / "music")
+    (song,) = owner.json("/songs")["items"]
+    write_album(tmp_path / "music", "Dunes", 900, tracks=1)  # an empty folder would count as offline
+    path.unlink()
+    said(owner, "folder", "scan")
+    wait_until(lambda: "Lost songs" in said(owner, "health"), "the song counts as lost")
+
+    advice = owner.cli("upload", "--verify", spare).stderr
+    assert "--title, --artist and --album" in advice and "--guess" not in advice
+    names = ["--title", song["title"], "--artist", song["artist"], "--album", song["album"]]
+    assert owner.cli("upload", "--verify", spare, *names).returncode == 0
+    wait_until(lambda: "Lost songs" not in said(owner, "health"), "the song is back")
+    assert owner.audio(song["id"]).content == spare.read_bytes()
+    assert owner.json("/totals")["songs"] == 2
+
+
 def test_a_restore_that_wrote_nothing_does_not_advise_reading_its_target(cluster, tmp_path):
     owner, friend = cluster.grow(2)
     write_album(tmp_path / "music", "Tides", 900, tracks=1)

@@ -149,7 +149,11 @@ void UploadReport::print() const {
 }
 
 void UploadReport::print_advice() const {
-  if (tags_missing_) {
+  if (tags_missing_ && verifying) {
+    console_.err << tr("To bring back a lost song, upload its file alone, and set --title, --artist and "
+                       "--album to the names that “kadenza health” lists. Other names add a new song.")
+                 << '\n';
+  } else if (tags_missing_) {
     console_.err << tr("Set the title and artist with --title and --artist, or take them from file and "
                        "folder names with --guess.")
                  << '\n';

@@ -42,6 +42,7 @@ class UploadReport {
   std::size_t left = 0;     ///< files without an outcome
   std::uint64_t bytes = 0;  ///< sent
   std::chrono::duration<double> time{0};
+  bool verifying = false;              ///< the files may be meant to bring back lost songs
   std::optional<core::Error> stopped;  ///< why the upload ended early
   std::optional<DryRun> dry_run;       ///< if set, its albums are printed instead of the counts
 

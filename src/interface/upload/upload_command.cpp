@@ -34,6 +34,7 @@ ExitCode run_upload(const CommandLine& line, Console& console, const middleware:
   report.exclude(std::move(scan.excluded));
   if (options.dry_run) report.dry_run.emplace().playlists = scan.playlists.size();
   report.left = scan.files.size();
+  report.verifying = options.verify;
   const auto ended = run_writing_client(
       line.client, tokens, console, [&](middleware::Client& client) -> core::Task<core::Result<void>> {
         const UploadBatch batch{client, tokens, options, console, report, scan.files, scan.sidecars};
