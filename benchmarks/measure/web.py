@@ -8,6 +8,8 @@ from measure.search import queries
 from measure.table import Row
 
 WEB = Path(__file__).resolve().parents[2] / "web"
+# Node.js alone cannot resolve the script's imports, which have no extensions.
+RUN_SCRIPT = "import { runnerImport } from 'vite'; await runnerImport('./tests/bench/player.ts');"
 ROUNDS = 30
 SEARCHES = ("one word", "two words", "3-letter prefix", "typo")
 SCRIPT_MAX = 70_000  # bytes
@@ -19,7 +21,7 @@ def rows(bench):
     song = bench.large_song
     task = {"url": bench.node.url, "token": bench.node.token, "rounds": ROUNDS, "album": song["album_id"], "title": song["title"],
             "searches": [text for kind in SEARCHES for text in queries()[kind][:25]]}
-    ran = subprocess.run(["node_modules/.bin/vite-node", "tests/bench/player.ts"], cwd=WEB, input=json.dumps(task), text=True,
+    ran = subprocess.run(["node", "--input-type=module", "--eval", RUN_SCRIPT], cwd=WEB, input=json.dumps(task), text=True,
                          capture_output=True, timeout=900)
     if ran.returncode:
         raise RuntimeError(f"the browser's part failed:\n{ran.stderr}")
