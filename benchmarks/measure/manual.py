@@ -13,7 +13,7 @@ MAIN_HEADING, WRITTEN_HEADING, GROUP_HEADING = "## Main figures\n", "## Method\n
 # The groups of the page, in the order in which they are measured and shown.
 GROUPS = ("import", "audio", "search", "lyrics", "peers", "idle", "listeners", "web", "transcode", "history",
           "smart-playlists", "folders", "radio", "cluster", "failover", "slow-links", "streaming", "subsonic", "backup",
-          "backup-restore", "backup-traffic", "backup-journey", "together")
+          "backup-restore", "backup-traffic", "together")
 # These rows open the page, and are left out of their groups' sections. Patterns match the start of a row's name.
 MAIN_ROWS = (
     ("peers", "first scan"),
@@ -44,7 +44,6 @@ OMITTED_ROWS = {
     "slow-links": ".*(over 2 Mbit/s|over 5 Mbit/s, sent)",
     "subsonic": "Subsonic: (search3|getArtists|getAlbumList2|the last|first transcoded|idle)",
     "backup-traffic": ".*growth",
-    "backup-journey": "peak memory",
     "together": ".*(move in a queue of 10,|skip in a queue of 1,000)",
 }
 
