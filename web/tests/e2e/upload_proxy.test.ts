@@ -11,20 +11,30 @@ import { freePort, KadenzaNode, tone } from './node';
 
 const limitMs = 3000;
 const bytesPerMs = 300;
+const parallelUploads = 3;
 
 function proxyTo(port: number, bytesMax: number, oncut: () => void): Server {
-  let busyUntil = 0;
-  return createServer((incoming, outgoing) => {
+  let running = 0;
+  const uploads: (() => void)[] = [];
+  return createServer(async (incoming, outgoing) => {
     const { method, url: path, headers } = incoming;
     if (Number(headers['content-length']) > bytesMax)
       return void outgoing.writeHead(413, { Connection: 'close' }).end('<h1>413 Payload Too Large</h1>');
+    // The player hashes each file first, and a song with a head start would pass before it shares the link.
+    if (method === 'POST' && path!.includes('/songs?')) {
+      running += 1;
+      outgoing.on('close', () => (running -= 1));
+      await new Promise<void>((release) => {
+        if (uploads.push(release) >= parallelUploads) for (const one of uploads) one();
+      });
+    }
     const forwarded = request({ host: '127.0.0.1', port, method, path, headers }, (answer) =>
       answer.pipe(outgoing.writeHead(answer.statusCode!, answer.headers)),
     );
+    // Equal shares, whatever the size of each connection's chunks.
     const link = new Transform({
       transform(chunk: Buffer, _encoding, done) {
-        busyUntil = Math.max(busyUntil, performance.now()) + chunk.length / bytesPerMs;
-        setTimeout(() => done(null, chunk), busyUntil - performance.now());
+        setTimeout(() => done(null, chunk), (chunk.length * Math.max(1, running)) / bytesPerMs);
       },
     });
     incoming.pipe(link).pipe(forwarded.on('error', () => {}));
@@ -63,5 +73,6 @@ it('uploads songs that fit the limits one at a time, and names the limit for the
   const row = (name: string) => page.getByRole('listitem').filter({ hasText: name }).innerText();
   expect(await row('Long.wav')).toMatch(/Failed.*cut off after \d s.*readTimeout/s);
   expect(await row('Huge.wav')).toMatch(/Failed.*proxy.*3\.5.MB/s);
+  // Each of the first three on the shared link, and the long one twice alone.
   expect(cuts).toBeGreaterThanOrEqual(5);
 });
