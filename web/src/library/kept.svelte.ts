@@ -34,6 +34,8 @@ class Kept {
   readonly #wanted = new SvelteMap<string, Song>();
   /** Wishes that have been in the database. If one is no longer there, another tab has ended it. */
   readonly #saved = new WeakSet<Song>();
+  /** The wishes of all tabs at the last reload. */
+  #storedWishes: ReadonlySet<string> = new Set();
   /** Wanted, and not here in any version. */
   readonly missing = $derived([...this.#wanted.values()].filter(({ id }) => !this.has(id)));
   /** Whether the loop is at work. Otherwise the missing songs wait for a retry. */
@@ -76,8 +78,8 @@ class Kept {
     if (!songs) return;
     if (this.songs === before[0]) this.songs = songs;
     if (this.#playlistOnly === before[1]) this.#playlistOnly = new Set(playlistOnly);
-    const open = new Set(wanted?.map(({ id }) => id));
-    for (const song of saved) if (!open.has(song.id) && this.#wanted.get(song.id) === song && !this.has(song.id)) this.#cancel(song.id);
+    this.#storedWishes = new Set(wanted?.map(({ id }) => id));
+    for (const song of saved) if (!this.#storedWishes.has(song.id) && this.#wanted.get(song.id) === song && !this.has(song.id)) this.#cancel(song.id);
   }
 
   has(id: string): boolean {
@@ -134,12 +136,14 @@ class Kept {
     if (!isWanted()) return;
     if (middleware.missing) return explainMissingWorker();
     const playlist = await (await import('../playlists/rows')).forDownload(listed);
+    // Meanwhile another tab may have stored playlists, and the listener may have removed the download.
     await this.#dropping;
-    // The listener may have removed the download meanwhile.
+    await this.reload();
+    await this.#dropping;
     if (!isWanted()) return;
     const declined = cause === 'follow' ? this.#declinedOf(playlist.id) : new Set();
     const songs = playlist.entries.map(({ song }) => song).filter(({ id, removed }) => !removed && !declined.has(id));
-    const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id));
+    const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id) && !this.#storedWishes.has(id));
     for (const entry of playlist.entries) entry.declined = declined.has(entry.song.id);
     // Writes commit in this order, so start() finds the marks of every stored playlist.
     await Promise.all([this.#mark(added, true), downloadedPlaylists.put(playlist), this.#dropUnneeded(), this.#want(songs)]);
@@ -153,13 +157,14 @@ class Kept {
   }
 
   /** As with an album, the finished songs stay. */
-  async cancelPlaylist(id: string): Promise<void> {
-    const finished = downloadedPlaylists.get(id)?.entries.map(({ song }) => song.id).filter((one) => this.has(one));
-    await Promise.all([this.#mark(finished ?? [], false), this.releasePlaylist(id)]);
+  cancelPlaylist(id: string): Promise<void> {
+    return this.releasePlaylist(id, downloadedPlaylists.get(id)?.entries.map(({ song }) => song));
   }
 
-  async releasePlaylist(id: string): Promise<void> {
-    await Promise.all([downloadedPlaylists.remove(id), this.#dropUnneeded()]);
+  /** Finished downloads of the `spared` songs stay, as if the listener had chosen each. */
+  async releasePlaylist(id: string, spared: Song[] = []): Promise<void> {
+    const finished = spared.map((song) => song.id).filter((one) => this.has(one));
+    await Promise.all([finished.length > 0 && this.#mark(finished, false), downloadedPlaylists.remove(id), this.#dropUnneeded()]);
   }
 
   #mark(ids: string[], playlistOnly: boolean): Promise<void> {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // When a download may be deleted because a node no longer lists it. See "Downloads" in docs/design/decisions/player.md.
 import { request } from '../api/client';
-import type { Network } from '../api/types';
+import type { Network, Song } from '../api/types';
 import type { StoredPlaylist } from '../storage/database';
 
 const graceMs = 7 * 24 * 3600_000;
@@ -9,6 +9,7 @@ const graceMs = 7 * 24 * 3600_000;
 const handoffMs = 60_000;
 /** Since when a playlist has been unknown with all nodes online. */
 const deniedSince = new Map<string, number>();
+const lookupMax = 1_000;
 
 export const isPastGrace = ({ missingSince = Date.now() }) => Date.now() - missingSince > graceMs;
 
@@ -18,6 +19,17 @@ export async function allNodesOnline(): Promise<boolean> {
     ({ nodes }) => nodes.every(({ healthy, capacity_bytes }) => healthy || capacity_bytes === 0),
     ({ code }) => code === 'not_found',
   );
+}
+
+/** The songs that the library lacks: they were removed, or the node was restored from an older backup. */
+export async function notInLibrary(songs: Song[]): Promise<Song[]> {
+  const present = new Set<string>();
+  for (let at = 0; at < songs.length; at += lookupMax) {
+    const ids = songs.slice(at, at + lookupMax).map(({ id }) => id);
+    const { items } = await request<{ items: Song[] }>('POST', '/songs/lookup', { songs: ids });
+    for (const { id } of items) present.add(id);
+  }
+  return songs.filter(({ id }) => !present.has(id));
 }
 
 /** Call each time that a node does not know the playlist. */

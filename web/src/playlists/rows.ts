@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // A playlist as this device shows and downloads it.
-import { request } from '../api/client';
 import type { Playlist, PlaylistEntry } from '../api/personal';
-import type { Song } from '../api/types';
 import { asDownloaded } from '../library/copies';
 import { kept } from '../library/kept.svelte';
 import { annotations } from '../personal/annotations.svelte';
 import type { StoredPlaylist } from '../storage/database';
-import { allNodesOnline, isPastGrace } from './absence';
+import { allNodesOnline, isPastGrace, notInLibrary } from './absence';
 import { downloadedPlaylists, favoritesId } from './downloaded.svelte';
-
-/** The rest waits for the next update. */
-const lookupMax = 1_000;
 
 /** With the entries of removed songs in their places. Applying it again changes nothing. */
 export function withAllRows(playlist: Playlist): Playlist {
@@ -29,8 +24,8 @@ function wasEditedOut({ song }: PlaylistEntry, stored: Playlist, listed: Playlis
 }
 
 /**
- * What to store of a downloaded playlist. Smart playlists and favorites stop listing a song that is removed from the
- * library, but its download may be the last copy, so that stays. So does a song that the node may have missed.
+ * What to store of a downloaded playlist. The download of a song that the library lacks may be the last copy, so it
+ * stays unless the listener has removed its greyed row. So does a song that the node may have missed.
  */
 export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   const playlist = withAllRows(listed);
@@ -42,19 +37,18 @@ export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   if (doubtful.length > 0 && (await allNodesOnline())) doubtful = [];
   const held = new Set(doubtful);
   const dropped = omitted.filter((entry) => !held.has(entry) && kept.has(entry.song.id));
+  const hasGreyedRows = !playlist.smart && playlist.id !== favoritesId;
   const entries = [
     ...playlist.entries,
     ...doubtful.map((entry) => ({ ...entry, missingSince: entry.missingSince ?? Date.now() })),
-    ...(playlist.smart || playlist.id === favoritesId ? await removedFromLibrary(dropped) : []),
+    ...(await lastCopies(dropped.filter(({ song }) => !(hasGreyedRows && song.removed)))),
   ];
   // Keeping the stored `changed` makes the next update ask again.
   return { ...playlist, changed: held.size > 0 ? stored.changed : playlist.changed, entries };
 }
 
-async function removedFromLibrary(dropped: PlaylistEntry[]): Promise<StoredPlaylist['entries']> {
-  if (dropped.length === 0) return [];
-  const songs = dropped.slice(0, lookupMax).map(({ song }) => song.id);
-  const { items } = await request<{ items: Song[] }>('POST', '/songs/lookup', { songs }).catch(() => ({ items: [] }));
-  const present = new Set(items.map(({ id }) => id));
-  return dropped.filter(({ song }) => !present.has(song.id)).map((entry) => ({ ...entry, missingSince: undefined }));
+async function lastCopies(dropped: PlaylistEntry[]): Promise<StoredPlaylist['entries']> {
+  const songs = dropped.map(({ song }) => song);
+  const absent = new Set(await notInLibrary(songs).catch(() => songs));
+  return dropped.filter(({ song }) => absent.has(song)).map((entry) => ({ ...entry, missingSince: undefined }));
 }

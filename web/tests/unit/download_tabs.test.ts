@@ -419,3 +419,60 @@ it('records no download whose audio another tab has just deleted', async () => {
   await first.kept.keep([song('a')]).then(first.idle);
   expect([[...records.keys()], [...audio]]).toEqual([[], []]);
 });
+
+it.each([earlier, later])(
+  'keeps the last copy of a song that a node restored from a backup lacks: %s',
+  async (changed) => {
+    const { kept, syncDownloads, idle } = await openTab();
+    await kept.keepPlaylist({ ...playlist('trip', 'a', 'b', 'new'), changed: now }).then(idle);
+    served = { ...playlist('trip', 'a'), changed };
+    for (const days of [0, 8]) {
+      afterDays(days);
+      await syncDownloads();
+      expect([...audio]).toEqual(['a', 'new']);
+    }
+  },
+);
+
+it('keeps the last copy of a song whose playlist no node knows any more', async () => {
+  const { kept, syncDownloads, idle } = await openTab();
+  await kept.keepPlaylist(playlist('trip', 'a', 'new')).then(idle);
+  served = undefined;
+  await syncDownloads();
+  afterDays(1);
+  await syncDownloads();
+  expect([[...audio], settings.get('playlists'), kept.isPlaylistOnly('new')]).toEqual([['new'], [], false]);
+});
+
+it('deletes the download of a removed song when the listener takes its row out of the playlist', async () => {
+  const { kept, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'gone'), changed: now }).then(idle);
+  const entries = [{ id: 'gone', song: { ...song('gone'), removed: now } }];
+  await kept.followPlaylist({ ...playlist('trip'), entries, changed: now });
+  await kept.followPlaylist({ ...playlist('trip'), changed: later });
+  expect([...audio]).toEqual([]);
+});
+
+it('does not tie a song to a playlist while another tab is downloading it for its own sake', async () => {
+  const [first, second] = [await openTab(), await openTab()];
+  transfer = () => Promise.reject(new Error('the network is gone'));
+  await first.kept.keep([song('a')]).then(first.idle);
+  transfer = async () => {};
+  await second.kept.keepPlaylist(playlist('trip', 'a', 'b')).then(second.idle);
+  await second.kept.releasePlaylist('trip');
+  expect([...audio]).toEqual(['a']);
+});
+
+it('keeps what another tab downloads while an update waits for the node', async () => {
+  const slow = await openTab();
+  await slow.kept.keepPlaylist({ ...playlist('trip', 'a', 'b'), smart: true }).then(slow.idle);
+  const fast = await openTab();
+  const respond = fetch;
+  vi.stubGlobal('fetch', async (url: string) => {
+    if (url.includes('/network')) await fast.kept.keepPlaylist(playlist('gym', 'b')).then(fast.idle);
+    return respond(url);
+  });
+  await slow.kept.followPlaylist({ ...playlist('trip', 'a'), smart: true });
+  expect([...audio]).toEqual(['a', 'b']);
+  expect(settings.get('playlists')).toHaveLength(2);
+});
