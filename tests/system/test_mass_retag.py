@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 import pytest
+from fixtures import mp3
 from kadenza import size_of, wait_until
 from retention.pool import digest, flac
 from retention.world import Refused, command, control, items, trash, wait_for_none
@@ -138,6 +139,19 @@ def test_a_consent_ends_when_the_folder_is_removed(world):
     command(ana, "folder", "remove", ana.disk.id)
     command(ana, "folder", "add", ana.disk.root)
     assert not is_dropping(ana)
+
+
+@pytest.mark.timeout(600)
+def test_a_consent_ends_although_another_file_never_fits(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, old := album("Tides", 100, tracks=2))
+    restart(world, ben, "--capacity", str(sum(map(len, old.values())) * 7 // 4))
+    scan(ana, concert := {"Live/1.mp3": mp3.tune(1, 300, title="Concert", artist="Ana", album="Live")})
+    scan(ana, new := album("Tides", 100, tracks=2, genre="Folk"))
+    command(ana, "folder", "drop-old-tags", "--yes")
+    wait_equal(lambda: stored(ben, new), hashes(new), "the retag is backed up")
+    wait_for_none(lambda: is_dropping(ana), "the consent ends")
+    assert stored(ben, old) == stored(ben, concert) == []
 
 
 @pytest.mark.timeout(600)

@@ -68,8 +68,9 @@ void Folder::start() {
   background_.spawn_restarting([this] { return run(); }, context_.clock, context_.timers);
   background_.spawn_restarting([this] { return scrub(); }, context_.clock, context_.timers);
   background_.spawn_restarting([this] { return review(); }, context_.clock, context_.timers);
-  background_.spawn_restarting([this] { return old_tags_.run([this] { return has_caught_up(); }); },
-                               context_.clock, context_.timers);
+  background_.spawn_restarting(
+      [this] { return old_tags_.run([this] { return has_caught_up(); }, [this] { return is_idle(); }); },
+      context_.clock, context_.timers);
   if (state_.watcher.descriptor() >= 0) background_.spawn([this] { return follow_events(); });
 }
 
@@ -334,8 +335,11 @@ Task<void> Folder::sample_backup() {
   ++progress_.notable_events;
 }
 
+bool Folder::is_idle() const {
+  return progress().state == State::kIdle && next_.scope.empty();
+}
+
 Task<bool> Folder::has_caught_up() {
-  const auto is_idle = [this] { return progress().state == State::kIdle && next_.scope.empty(); };
   if (!is_idle()) co_return false;
   const auto bytes_before = state_.new_bytes;
   const auto now = co_await coverage(false);

@@ -67,6 +67,7 @@ class Folder {
   core::Task<void> follow_events();
   core::Task<void> sample_backup();
   core::Task<bool> has_caught_up();
+  bool is_idle() const;
   void take_events();
   void scan_by(core::Instant when);
   core::Duration scan_period() const;

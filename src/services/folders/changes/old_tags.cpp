@@ -186,7 +186,7 @@ Task<Result<std::uint64_t>> OldTags::expire(std::vector<Retagged> versions) {
   co_return expired;
 }
 
-Task<void> OldTags::run(HasCaughtUp has_caught_up) {
+Task<void> OldTags::run(HasCaughtUp has_caught_up, IsIdle is_idle) {
   co_await load();
   core::Duration pause{};
   core::Instant due{};
@@ -198,7 +198,10 @@ Task<void> OldTags::run(HasCaughtUp has_caught_up) {
     bool is_last_pass = caught_up_.has_value();
     if (!is_last_pass) is_last_pass = co_await has_caught_up();
     if (is_last_pass && !caught_up_) co_await note_caught_up(request);
+    const bool was_idle = is_idle();
     auto versions = co_await survey();
+    // With a file that never fits, the backup never catches up.
+    if (versions && counted_.bytes == 0 && was_idle && is_idle()) is_last_pass = true;
     Result<std::uint64_t> expired = core::fail(core::Errc::kUnavailable);
     const std::size_t wanted = versions ? versions->size() : 0;
     if (versions) expired = co_await expire(std::move(*versions));

@@ -20,14 +20,16 @@ namespace kadenza::services::folders {
 class OldTags {
  public:
   using HasCaughtUp = std::function<core::Task<bool>()>;
+  using IsIdle = std::function<bool()>;
 
   explicit OldTags(FolderState& folder) : folder_(folder) {}
 
   /// Gives or withdraws the consent, durably. Giving it fails while the trash cannot be emptied, and with
   /// kConflict if no other node stores songs.
   core::Task<core::Result<void>> set_consent(bool given);
-  /// Acts on the consent, and ends it once the backup has caught up. Runs until it is cancelled.
-  core::Task<void> run(HasCaughtUp has_caught_up);
+  /// Acts on the consent, and ends it once the backup has caught up, or once the folder is idle and has no
+  /// old tags left. Runs until it is cancelled.
+  core::Task<void> run(HasCaughtUp has_caught_up, IsIdle is_idle);
   /// Fills in FolderCoverage::old_tags. Counts their bytes only if the backup lacks space.
   core::Task<void> describe(FolderCoverage& coverage);
   /// The versions that a consent would cover now.
