@@ -21,13 +21,13 @@ export async function allNodesOnline(): Promise<boolean> {
   );
 }
 
-/** The songs that the library lacks: they were removed, or the node was restored from an older backup. */
+/** The songs that the library lacks: they were removed, their file is lost, or the node's backup predates them. */
 export async function notInLibrary(songs: Song[]): Promise<Song[]> {
   const present = new Set<string>();
   for (let at = 0; at < songs.length; at += lookupMax) {
     const ids = songs.slice(at, at + lookupMax).map(({ id }) => id);
     const { items } = await request<{ items: Song[] }>('POST', '/songs/lookup', { songs: ids });
-    for (const { id } of items) present.add(id);
+    for (const { id, missing } of items) if (!missing) present.add(id);
   }
   return songs.filter(({ id }) => !present.has(id));
 }

@@ -41,7 +41,7 @@ export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   const entries = [
     ...playlist.entries,
     ...doubtful.map((entry) => ({ ...entry, missingSince: entry.missingSince ?? Date.now() })),
-    ...(await lastCopies(dropped.filter(({ song }) => !(hasGreyedRows && song.removed)))),
+    ...(await lastCopies(dropped.filter(({ song }) => !(hasGreyedRows && (song.removed || song.missing))))),
   ];
   // Keeping the stored `changed` makes the next update ask again.
   return { ...playlist, changed: held.size > 0 ? stored.changed : playlist.changed, entries };

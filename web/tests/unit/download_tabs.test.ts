@@ -29,6 +29,7 @@ class FakeChannel {
     channels.push(this);
   }
 }
+const lost = { ...song('lost'), missing: true };
 const notFound = (message_id: string) => Response.json({ message_id }, { status: 404 });
 const afterDays = (days: number) => vi.setSystemTime(Date.now() + days * 86_400_000);
 
@@ -76,7 +77,7 @@ beforeEach(() => {
   vi.stubGlobal('fetch', async (url: string) => {
     if (url.includes('/playlists/trip')) return served ? Response.json(served) : notFound('playlist_not_found');
     if (url.endsWith('/star')) return new Response(null, { status: 204 });
-    if (url.endsWith('/songs/lookup')) return Response.json({ items: [song('a'), song('b')] });
+    if (url.endsWith('/songs/lookup')) return Response.json({ items: [song('a'), song('b'), lost] });
     if (!url.includes('/network')) return songResponse();
     const nodes = [
       ...online.map((healthy) => ({ healthy, capacity_bytes: 1e9 })),
@@ -475,4 +476,11 @@ it('keeps what another tab downloads while an update waits for the node', async 
   await slow.kept.followPlaylist({ ...playlist('trip', 'a'), smart: true });
   expect([...audio]).toEqual(['a', 'b']);
   expect(settings.get('playlists')).toHaveLength(2);
+});
+
+it('keeps the download of a song that leaves a smart playlist because its file is lost', async () => {
+  const { kept, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'lost'), smart: true }).then(idle);
+  await kept.followPlaylist({ ...playlist('trip'), smart: true });
+  expect([...audio]).toEqual(['lost']);
 });
