@@ -143,8 +143,10 @@
   function deleteIt(name: string) {
     confirmAction(t('action.delete_named', { name }), t('playlist.delete.why'), t('action.delete'), async () => {
       const [playlistId, downloaded] = [id, downloadedPlaylists.has(id)];
+      // Undo could not download these again.
+      const lastCopies = playlist!.entries.map(({ song }) => song).filter(({ removed, missing }) => removed || missing);
       await api.deletePlaylist(playlistId);
-      await kept.releasePlaylist(playlistId);
+      await kept.releasePlaylist(playlistId, downloaded ? lastCopies : []);
       toast(t('playlist.deleted', { name }), {
         label: t('action.undo'),
         run: () => undoDeletion(playlistId, downloaded),

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
 import type { Playlist } from '../../src/api/personal';
 import type { Song } from '../../src/api/types';
-import { launch, listen, playsFor, signIn, visitor } from './browser';
+import { downloadedIds, launch, listen, playsFor, signIn, visitor } from './browser';
 import { inspect, phone } from './inspect';
 import { KadenzaNode, tone } from './node';
 import { answerPings } from './pings';
@@ -159,4 +159,21 @@ it('keeps the last copy of a song in a downloaded playlist, smart or not', async
   }
   await page.goto(`${node.url}/kept`);
   await expect.poll(() => page.locator('main .sum').innerText()).toMatch(/^8 songs/);
+});
+
+it('keeps a last copy when its playlist is deleted, so that Undo loses nothing', async () => {
+  const songs = await addAlbum('Ferns', 'Glen', ['Frond', 'Spore']);
+  const { id } = await send<Playlist>('POST', '/playlists', { name: 'Walk', songs: songs.map((song) => song.id) });
+  await page.goto(`${node.url}/playlist/${id}`);
+  await button('Download').tap();
+  await expect.poll(downloaded).toBe(2);
+  await remove([songs[1]]);
+  await page.reload();
+  await expect.poll(downloaded).toBe(2);
+  await page.locator('main').getByRole('button', { name: /More/ }).first().tap();
+  await page.getByRole('menuitem', { name: /Delete/ }).tap();
+  await page.locator('dialog').getByRole('button', { name: 'Delete' }).tap();
+  await page.waitForURL('**/playlists');
+  expect(await downloadedIds(page)).toContain(songs[1].id);
+  expect(await downloadedIds(page)).not.toContain(songs[0].id);
 });
