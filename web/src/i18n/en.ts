@@ -382,7 +382,7 @@ export const messages = {
   'kept.why': 'Learn more',
   'kept.cancel': 'Cancel download',
   'kept.drop_all': 'Remove all downloads',
-  'kept.drop_all.why': 'The songs stay in the library.',
+  'kept.drop_all.why': 'The library does not change. A song that has left it cannot be downloaded again.',
   'kept.filter': 'Search downloads',
   'kept.full': 'This device is out of storage. Remove some downloads and try again.',
   'kept.progress': '{n} of {of} downloaded',

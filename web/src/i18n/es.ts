@@ -379,7 +379,7 @@ export const messages: Messages = {
   'kept.why': 'Más información',
   'kept.cancel': 'Cancelar descarga',
   'kept.drop_all': 'Eliminar todas las descargas',
-  'kept.drop_all.why': 'Las canciones seguirán en la biblioteca.',
+  'kept.drop_all.why': 'La biblioteca no cambia. Una canción que ya no está en ella no se podrá volver a descargar.',
   'kept.filter': 'Buscar en descargas',
   'kept.full': 'No queda espacio en este dispositivo. Elimina algunas descargas e inténtalo de nuevo.',
   'kept.progress': '{n} de {of} descargadas',

@@ -25,7 +25,7 @@ function wasEditedOut({ song }: PlaylistEntry, stored: Playlist, listed: Playlis
 
 /**
  * What to store of a downloaded playlist. The download of a song that the library lacks may be the last copy, so it
- * stays unless the listener has removed its greyed row. So does a song that the node may have missed.
+ * stays, whoever has removed its row. So does a song that the node may have missed.
  */
 export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   const playlist = withAllRows(listed);
@@ -37,18 +37,14 @@ export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   if (doubtful.length > 0 && (await allNodesOnline())) doubtful = [];
   const held = new Set(doubtful);
   const dropped = omitted.filter((entry) => !held.has(entry) && kept.has(entry.song.id));
-  const hasGreyedRows = !playlist.smart && playlist.id !== favoritesId;
+  const lastCopies = await notInLibrary(dropped.map(({ song }) => song)).catch(() => null);
+  if (!lastCopies) doubtful = [...doubtful, ...dropped];
+  const absent = new Set(lastCopies);
   const entries = [
     ...playlist.entries,
     ...doubtful.map((entry) => ({ ...entry, missingSince: entry.missingSince ?? Date.now() })),
-    ...(await lastCopies(dropped.filter(({ song }) => !(hasGreyedRows && (song.removed || song.missing))))),
+    ...dropped.filter(({ song }) => absent.has(song)).map((entry) => ({ ...entry, missingSince: undefined })),
   ];
   // Keeping the stored `changed` makes the next update ask again.
-  return { ...playlist, changed: held.size > 0 ? stored.changed : playlist.changed, entries };
-}
-
-async function lastCopies(dropped: PlaylistEntry[]): Promise<StoredPlaylist['entries']> {
-  const songs = dropped.map(({ song }) => song);
-  const absent = new Set(await notInLibrary(songs).catch(() => songs));
-  return dropped.filter(({ song }) => absent.has(song)).map((entry) => ({ ...entry, missingSince: undefined }));
+  return { ...playlist, changed: doubtful.length > 0 ? stored.changed : playlist.changed, entries };
 }

@@ -445,13 +445,30 @@ it('keeps the last copy of a song whose playlist no node knows any more', async 
   expect([[...audio], settings.get('playlists'), kept.isPlaylistOnly('new')]).toEqual([['new'], [], false]);
 });
 
-it('deletes the download of a removed song when the listener takes its row out of the playlist', async () => {
+it('keeps a last copy whose greyed row somebody takes out of the playlist', async () => {
   const { kept, idle } = await openTab();
   await kept.keepPlaylist({ ...playlist('trip', 'gone'), changed: now }).then(idle);
   const entries = [{ id: 'gone', song: { ...song('gone'), removed: now } }];
   await kept.followPlaylist({ ...playlist('trip'), entries, changed: now });
   await kept.followPlaylist({ ...playlist('trip'), changed: later });
+  expect([...audio]).toEqual(['gone']);
+  await kept.releasePlaylist('trip');
   expect([...audio]).toEqual([]);
+});
+
+it('asks again whether a download is the last copy after the lookup has failed', async () => {
+  const { kept, syncDownloads, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'b'), changed: now }).then(idle);
+  served = { ...playlist('trip', 'a'), changed: later };
+  const respond = fetch;
+  vi.stubGlobal('fetch', async (url: string) =>
+    url.endsWith('/lookup') ? Response.json({}, { status: 500 }) : respond(url),
+  );
+  await syncDownloads();
+  expect([...audio]).toEqual(['a', 'b']);
+  vi.stubGlobal('fetch', respond);
+  await syncDownloads();
+  expect([...audio]).toEqual(['a']);
 });
 
 it('does not tie a song to a playlist while another tab is downloading it for its own sake', async () => {
