@@ -194,7 +194,8 @@ class Stopped:
 
     def __exit__(self, *_):
         for pid in self.node.processes():
-            os.kill(pid, signal.SIGCONT)
+            with contextlib.suppress(ProcessLookupError):  # a resumed parent may have ended it
+                os.kill(pid, signal.SIGCONT)
 
 
 class Partition:
