@@ -151,7 +151,8 @@ def test_a_consent_ends_although_another_file_never_fits(world):
     command(ana, "folder", "drop-old-tags", "--yes")
     wait_equal(lambda: stored(ben, new), hashes(new), "the retag is backed up")
     wait_for_none(lambda: is_dropping(ana), "the consent ends")
-    assert stored(ben, old) == stored(ben, concert) == []
+    assert trash(ana) == stored(ben, concert) == []
+    wait_for_none(lambda: stored(ben, old), "the friend deletes the expired versions")
 
 
 @pytest.mark.timeout(600)
