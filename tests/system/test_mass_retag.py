@@ -23,13 +23,19 @@ def is_dropping(node):
     return "dropping_old_tags" in [notice["kind"] for notice in status(node)["notices"]]
 
 
+def consent_marker(node):
+    return node.data / "folders" / f"{node.disk.id}.drop-old-tags"
+
+
 def stored(node, files):
     return sorted(set(node.blobs()) & set(hashes(files)))
 
 
-def restart(world, node, *options):
+def restart(world, node, capacity=None):
     world.stop(node, kill=True)
-    node.options += options
+    if capacity:
+        node.options = [word for word in node.options if not str(word).startswith("--capacity=")]
+        node.options.append(f"--capacity={capacity}")
     world.start(node)
     world.connect()
 
@@ -66,7 +72,7 @@ def test_a_friend_with_a_tenth_to_spare_takes_a_retag_after_one_command(world):
     original, changed = change_audio(ana, "Waves", 20)
     command(ana, "folder", "accept", ana.disk.root)
     used = size_of(ben.blobs().values())
-    restart(world, ben, "--capacity", str(used + sum(map(len, old.values())) // 10))
+    restart(world, ben, capacity=used + sum(map(len, old.values())) // 10)
 
     scan(ana, new := album("Tides", 100, tracks=21, genre="Folk"))
     wait_for_none(lambda: len(stored(ben, new)) != 2, "the friend is full")
@@ -103,7 +109,7 @@ def test_a_friend_with_a_tenth_to_spare_takes_a_retag_after_one_command(world):
 def test_a_friend_who_is_full_of_one_retag_takes_the_next(world):
     ana, ben = world.join(), world.join()
     back_up(ana, old := album("Tides", 100, tracks=2))
-    restart(world, ben, "--capacity", str(sum(map(len, old.values())) * 7 // 4))
+    restart(world, ben, capacity=sum(map(len, old.values())) * 7 // 4)
     scan(ana, first := album("Tides", 100, tracks=2, genre="Folk"))
     wait_for_none(lambda: len(stored(ben, first)) != 1, "the friend is full")
     scan(ana, second := album("Tides", 100, tracks=2, genre="Jazz"))
@@ -116,7 +122,7 @@ def test_a_full_friend_keeps_each_old_version_until_he_has_its_retag(world):
     ana, ben, cleo = world.join(), world.join(), world.join()
     back_up(ana, old := album("Tides", 100))
     wait_equal(lambda: stored(ben, old), hashes(old), "both friends have the backup")
-    restart(world, ben, "--capacity", str(sum(map(len, old.values())) * 3 // 2))
+    restart(world, ben, capacity=sum(map(len, old.values())) * 3 // 2)
     scan(ana, new := album("Tides", 100, genre="Folk"))
     wait_equal(lambda: stored(cleo, new), hashes(new), "the other friend has the retag")
     command(ana, "folder", "drop-old-tags", "--yes")
@@ -145,7 +151,7 @@ def test_a_consent_ends_when_the_folder_is_removed(world):
 def test_a_consent_ends_although_another_file_never_fits(world):
     ana, ben = world.join(), world.join()
     back_up(ana, old := album("Tides", 100, tracks=2))
-    restart(world, ben, "--capacity", str(sum(map(len, old.values())) * 7 // 4))
+    restart(world, ben, capacity=sum(map(len, old.values())) * 7 // 4)
     scan(ana, concert := {"Live/1.mp3": mp3.tune(1, 300, title="Concert", artist="Ana", album="Live")})
     scan(ana, new := album("Tides", 100, tracks=2, genre="Folk"))
     command(ana, "folder", "drop-old-tags", "--yes")
@@ -156,14 +162,53 @@ def test_a_consent_ends_although_another_file_never_fits(world):
 
 
 @pytest.mark.timeout(600)
+def test_a_consent_for_a_file_that_never_fits_covers_no_later_retag(world):
+    def concert(**tags):
+        return {"Live/1.mp3": mp3.tune(1, 300, title="Concert", artist="Ana", album="Live", **tags)}
+
+    ana, ben = world.join(), world.join()
+    back_up(ana, old := album("Tides", 100, tracks=2) | concert())
+    restart(world, ben, capacity=sum(map(len, old.values())) * 3 // 2)
+    scan(ana, (good := album("Tides", 100, tracks=2, genre="Folk")) | concert(genre="Folk"))
+    command(ana, "folder", "drop-old-tags", "--yes")
+    wait_equal(lambda: stored(ben, old), hashes(concert()), "the old versions give way")
+    wait_for_none(lambda: not consent_marker(ana).read_text(), "the consent is closed to later retags")
+    scan(ana, wrong := album("Tides", 100, tracks=2, genre="Mistake"))
+    wait_equal(lambda: stored(ben, wrong), hashes(wrong), "the later retag is backed up")
+    assert command(ana, "folder", "drop-old-tags", "--dry-run")["preview"]["files"]["kept_elsewhere"] == 3
+    restart(world, ben, capacity=sum(map(len, old.values())) * 3)
+    wait_for_none(lambda: is_dropping(ana) or stored(ben, old), "the consent ends")
+    assert sorted(entry["hash"] for entry in trash(ana)) == stored(ben, good) == hashes(good)
+
+
+@pytest.mark.timeout(600)
+def test_a_later_retag_that_takes_the_spare_space_is_advised_its_own_consent(world):
+    def tracks(name, seed, seconds, **tags):
+        return album(name, seed, seconds, tracks=1, **tags)
+
+    ana, ben = world.join(), world.join()
+    back_up(ana, old := tracks("Long", 1, 100) | tracks("Short", 2, 50))
+    used, longer = sum(map(len, old.values())), max(map(len, old.values()))
+    restart(world, ben, capacity=used + longer * 3 // 4)
+    scan(ana, first := tracks("Long", 1, 100, genre="Folk"))
+    command(ana, "folder", "drop-old-tags", "--yes")
+    wait_for_none(lambda: not consent_marker(ana).read_text(), "the consent is closed to later retags")
+    scan(ana, later := tracks("Short", 2, 50, genre="Folk"))
+    wait_equal(lambda: stored(ben, later), hashes(later), "the later retag is backed up")
+    restart(world, ben, capacity=used + longer * 5 // 4)
+    wait_for_none(lambda: "drop-old-tags" not in str(causes := status(ana)["causes"]) and [causes], "it is advised")
+    command(ana, "folder", "drop-old-tags", "--yes")
+    wait_equal(lambda: stored(ben, first), hashes(first), "the backup catches up")
+
+
+@pytest.mark.timeout(600)
 def test_a_consent_that_waits_for_a_node_covers_no_later_retag(world):
     ana, ben, cleo = world.join(), world.join(), world.join()
     back_up(ana, album("Tides", 100))
     world.stop(cleo, kill=True)
     back_up(ana, good := album("Tides", 100, genre="Folk"))
     command(ana, "folder", "drop-old-tags", "--yes")
-    marker = ana.data / "folders" / f"{ana.disk.id}.drop-old-tags"
-    wait_for_none(lambda: not marker.read_text(), "the backup has caught up")
+    wait_for_none(lambda: not consent_marker(ana).read_text(), "the backup has caught up")
     world.stop(ben, kill=True)
     restart(world, ana)
     time.sleep(3 * FIRST_PASS_SECONDS)  # a pass that rightly does nothing leaves no trace to wait for
@@ -212,16 +257,16 @@ def test_waiting_songs_take_little_memory(world):
         return {path: content for number in range(albums)
                 for path, content in album(f"Album {number}", number * tracks, 0.2, tracks=tracks, **tags).items()}
 
-    def kilobytes_after_restart(*options):
+    def kilobytes_after_restart(capacity=None):
         world.settle(ben)
-        restart(world, ben, *options)
+        restart(world, ben, capacity)
         for _ in range(10):
             world.settle(ben)
         return int(re.search(r"RssAnon:\s*(\d+)", Path(f"/proc/{ben.process.pid}/status").read_text())[1])
 
     ana, ben = world.join(), world.join()
     back_up(ana, library())
-    before = kilobytes_after_restart("--capacity", str(1 + size_of(ben.blobs().values())))
+    before = kilobytes_after_restart(1 + size_of(ben.blobs().values()))
     scan(ana, library(genre="Folk"))
     grown = kilobytes_after_restart() - before
     print(f"{before} kB, and {grown} kB more with every song waiting")

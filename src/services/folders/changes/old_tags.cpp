@@ -35,6 +35,8 @@ constexpr auto kOldTagsTimeout = std::chrono::minutes(10);
 /// A replica needs the old version as the basis of its delta. One without space for a single file gets the
 /// whole files instead, once nothing has expired for this long.
 constexpr auto kSlowReplicaWait = std::chrono::hours(1);
+/// A tagger that has changed nothing for this long is taken to have finished.
+constexpr auto kIdleBeforeCutoff = std::chrono::minutes(1);
 /// Reading all holds takes at most one part in this many of the time.
 constexpr int kSurveyShare = 20;
 
@@ -54,23 +56,23 @@ std::filesystem::path OldTags::marker() const {
 
 Task<void> OldTags::load() {
   if (loaded_) co_return;
-  std::optional<core::WallTime> caught_up;
+  std::optional<core::WallTime> cutoff;
   auto look = [&] {
-    if (std::int64_t ms = 0; std::ifstream(marker()) >> ms) caught_up.emplace(std::chrono::milliseconds(ms));
+    if (std::int64_t ms = 0; std::ifstream(marker()) >> ms) cutoff.emplace(std::chrono::milliseconds(ms));
     std::error_code error;
     return std::filesystem::exists(marker(), error);
   };
   const bool given = co_await core::run_on(context_.blocking, std::move(look));
   if (std::exchange(loaded_, true)) co_return;
   consent_ = given;
-  caught_up_ = caught_up;
+  cutoff_ = cutoff;
 }
 
-Task<void> OldTags::note_caught_up(std::uint64_t request) {
+Task<void> OldTags::set_cutoff(std::uint64_t request) {
   const auto now = context_.clock.wall_now();
   const auto turn = co_await saving_.acquire(kOldTagsTimeout);
   if (!turn || !consent_ || request != requests_) co_return;
-  caught_up_ = now;
+  cutoff_ = now;
   auto write = [&] {
     return core::replace_file(marker(), std::to_string(now.time_since_epoch().count()), 0600);
   };
@@ -93,13 +95,13 @@ Task<Result<void>> OldTags::set_consent(bool given) {
     }
   }
   co_await load();
-  if (given == consent_ && !caught_up_) co_return Result<void>();
+  if (given == consent_ && !cutoff_) co_return Result<void>();
   auto write = [this, given] {
     return given ? core::replace_file(marker(), "", 0600) : core::remove_file(marker());
   };
   KADENZA_CO_TRY_VOID(co_await core::run_on(context_.blocking, std::move(write)));
   advanced_ = context_.clock.now();
-  caught_up_.reset();
+  cutoff_.reset();
   consent_ = given;
   co_return Result<void>();
 }
@@ -115,9 +117,9 @@ Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey(core::LossPreview* 
     if (const auto next = retag_of(row)) {
       retags.emplace(row.id, *next);
       if (row.missing || core::is_expired(row)) return;
-      if (!caught_up_ || core::release_of(row)->date <= *caught_up_)
-        trashed.push_back(
-            {row.id, *next, row.audio, row.size, preview != nullptr ? core::release_of(row)->path : ""});
+      const auto release = core::release_of(row);
+      trashed.push_back({row.id, *next, row.audio, row.size, !cutoff_ || release->date <= *cutoff_,
+                         preview != nullptr ? release->path : ""});
       stored.emplace(row.id, file);
     } else if (core::is_active_hold(row)) {
       active.emplace(row.id, files.size());
@@ -150,17 +152,16 @@ Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey(core::LossPreview* 
     // If that one is in the trash too, this one may be all that is left of the audio for its 30 days.
     if (!active.contains(latest)) return true;
     counted_.bytes += version.size;
+    if (!version.is_covered) counted_.later_bytes += version.size;
     if (preview != nullptr)
       add_to_preview(*preview, core::Loss::kNone, version.path, {version.hold, version.file, version.size});
     const auto copies = backup.files[active.at(latest)].copies;
-    if (!is_superseded && copies == 0) {
-      awaits_replica_ = awaits_replica_ || !backup.complete;
-      return true;
-    }
-    counted_.expendable_bytes += version.size;
+    const bool is_expendable = is_superseded || copies > 0;
+    if (is_expendable) counted_.expendable_bytes += version.size;
+    if (!version.is_covered) return true;
     const bool is_basis = !is_superseded && copies < copies_wanted;
-    awaits_replica_ = awaits_replica_ || is_basis;
-    return is_basis;
+    awaits_replica_ = awaits_replica_ || (is_expendable ? is_basis : !backup.complete);
+    return is_basis || !is_expendable;
   });
   counted_until_ = began + kSurveyShare * (context_.clock.now() - began);
   co_return trashed;
@@ -189,19 +190,21 @@ Task<Result<std::uint64_t>> OldTags::expire(std::vector<Retagged> versions) {
 Task<void> OldTags::run(HasCaughtUp has_caught_up, IsIdle is_idle) {
   co_await load();
   core::Duration pause{};
+  core::Duration idle_for{};  // between passes, since a scan during one would go unseen
   core::Instant due{};
   bool is_retry = false;
   for (auto request = requests_; !folder_.stopping;) {
     co_await context_.timers.sleep_until(context_.clock.now() + kOldTagsPause.first);
-    if (!consent_ || (request == requests_ && context_.clock.now() < due)) continue;
+    idle_for =
+        consent_ && request == requests_ && is_idle() ? idle_for + kOldTagsPause.first : core::Duration();
+    const bool is_cutoff_due = !cutoff_ && idle_for >= kIdleBeforeCutoff;
+    if (!consent_ || (request == requests_ && context_.clock.now() < due && !is_cutoff_due)) continue;
     request = requests_;
-    bool is_last_pass = caught_up_.has_value();
-    if (!is_last_pass) is_last_pass = co_await has_caught_up();
-    if (is_last_pass && !caught_up_) co_await note_caught_up(request);
-    const bool was_idle = is_idle();
+    bool is_last_pass = co_await has_caught_up();
+    if (!cutoff_ && (is_last_pass || is_cutoff_due)) co_await set_cutoff(request);
     auto versions = co_await survey();
     // With a file that never fits, the backup never catches up.
-    if (versions && counted_.bytes == 0 && was_idle && is_idle()) is_last_pass = true;
+    if (cutoff_ && counted_.bytes == counted_.later_bytes) is_last_pass = true;
     Result<std::uint64_t> expired = core::fail(core::Errc::kUnavailable);
     const std::size_t wanted = versions ? versions->size() : 0;
     if (versions) expired = co_await expire(std::move(*versions));

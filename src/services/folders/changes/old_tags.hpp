@@ -17,6 +17,11 @@ namespace kadenza::services::folders {
 /// The versions in the trash that differ from a folder's files only in their tags, and the owner's consent to
 /// delete them early (docs/design/decisions/holds.md). It deletes as a plain `trash empty` does, so the
 /// expiry guard decides about each. On the context's strand; `folder` outlives it.
+///
+/// A consent is open at first: it covers new retags too, since the tagger may still be running. It gets a
+/// cutoff when the backup has caught up or the folder has been idle for a minute, so that a later, wrong
+/// retag can be undone however long the backup waits for space or for a node. It ends when the backup has
+/// caught up, or when no version from before the cutoff is left.
 class OldTags {
  public:
   using HasCaughtUp = std::function<core::Task<bool>()>;
@@ -27,12 +32,11 @@ class OldTags {
   /// Gives or withdraws the consent, durably. Giving it fails while the trash cannot be emptied, and with
   /// kConflict if no other node stores songs.
   core::Task<core::Result<void>> set_consent(bool given);
-  /// Acts on the consent, and ends it once the backup has caught up, or once the folder is idle and has no
-  /// old tags left. Runs until it is cancelled.
+  /// Acts on the consent. Runs until it is cancelled.
   core::Task<void> run(HasCaughtUp has_caught_up, IsIdle is_idle);
   /// Fills in FolderCoverage::old_tags. Counts their bytes only if the backup lacks space.
   core::Task<void> describe(FolderCoverage& coverage);
-  /// The versions that a consent would cover now.
+  /// The versions that a new consent would cover.
   core::Task<core::Result<core::LossPreview>> preview();
 
  private:
@@ -40,14 +44,15 @@ class OldTags {
     core::SongId hold, successor;
     core::Digest file;
     std::uint64_t size = 0;
-    std::string path = {};  ///< only for a preview
+    bool is_covered = true;  ///< retagged before any cutoff
+    std::string path = {};   ///< only for a preview
   };
 
   std::filesystem::path marker() const;
   core::Task<void> load();
-  core::Task<void> note_caught_up(std::uint64_t request);
-  /// Updates `counted_`, and returns the versions of which a later retag is on the other nodes.
-  /// `preview` also gets those that still wait for that.
+  core::Task<void> set_cutoff(std::uint64_t request);
+  /// Updates `counted_`, and returns the covered versions of which a later retag is on the other nodes.
+  /// `preview` gets all that `counted_` counts.
   core::Task<core::Result<std::vector<Retagged>>> survey(core::LossPreview* preview = nullptr);
   /// Returns how many have expired. Fails if a replica is offline.
   core::Task<core::Result<std::uint64_t>> expire(std::vector<Retagged> versions);
@@ -56,8 +61,7 @@ class OldTags {
   const Context& context_ = folder_.context;
   core::Semaphore saving_{1};
   bool loaded_ = false, consent_ = false;
-  /// When the backup caught up. The consent covers no later retag, even if deleting has to wait for a node.
-  std::optional<core::WallTime> caught_up_;
+  std::optional<core::WallTime> cutoff_;
   std::uint64_t requests_ = 0;  ///< calls of set_consent()
   FolderCoverage::OldTags counted_;
   core::Instant counted_until_{};

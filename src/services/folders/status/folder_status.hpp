@@ -38,7 +38,8 @@ struct FolderCoverage {
   struct OldTags {
     std::uint64_t bytes = 0;
     std::uint64_t expendable_bytes = 0;  ///< of those whose retag is backed up
-    bool dropping = false;               ///< the owner has given them up
+    std::uint64_t later_bytes = 0;       ///< of those that the owner's consent is too old to cover
+    bool dropping = false;               ///< the owner has given up the others
   };
   static constexpr std::size_t kNamedMax = 20;
 

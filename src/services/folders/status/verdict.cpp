@@ -52,8 +52,9 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderSettings& settings
   }
   const auto& old_tags = coverage.old_tags;
   const bool fits_without_old_tags = coverage.fits(old_tags.expendable_bytes, old_tags.bytes);
-  const bool fits = coverage.fits() ||
-                    (old_tags.dropping && (fits_without_old_tags || coverage.unchanged_for < kFreeingTime));
+  const bool drops_all = old_tags.dropping && old_tags.later_bytes == 0;
+  const bool fits =
+      coverage.fits() || (drops_all && (fits_without_old_tags || coverage.unchanged_for < kFreeingTime));
   const bool stalled = std::chrono::floor<std::chrono::seconds>(coverage.unchanged_for) >
                        kStallTime + std::chrono::seconds(coverage.largest_left / kSlowTransferBytesPerSecond);
   // An offline node may have the files already, or the space for them.
