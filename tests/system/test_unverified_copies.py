@@ -178,6 +178,26 @@ def test_a_restore_of_a_corrupt_file_leads_to_its_earlier_version(pair, tmp_path
     assert [path.read_bytes() for path in (tmp_path / "restored").rglob("*.mp3")] == [earlier]
 
 
+def test_a_lost_song_leads_to_its_version_before_a_retag(pair, tmp_path):
+    (ana, ben), music = pair, tmp_path / "Music"
+    path, _ = write_album(music, "Tides", 900, tracks=2)
+    earlier = path.read_bytes()
+    add(ana, music)
+    wait_backed_up(ana)
+    collection.retag(path, genre="Folk")
+    wait_backed_up(ana)
+    (current,) = (blob for blob in ben.blobs().values() if blob.read_bytes() == path.read_bytes())
+    current.unlink()
+    path.unlink()
+    folder(ana, "scan")
+    wait_until(lambda: "Lost songs" in said(ana, "health"), "the song counts as lost")
+    for report in ("health", "doctor"):
+        assert "kadenza folder restore PATH --other-rips" in " ".join(said(ana, report).split())
+    said(ana, "folder", "restore", path.parent, "--other-rips")
+    assert path.read_bytes() == earlier
+    wait_until(lambda: "Lost songs" not in said(ana, "health"), "the song is back")
+
+
 def test_a_damaged_file_is_repaired_from_its_version_before_a_retag_and_rename(pair, tmp_path):
     (ana, ben), music = pair, tmp_path / "Music"
     path, _ = write_album(music, "Tides", 900, tracks=2, seconds=30)
