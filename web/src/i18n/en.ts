@@ -372,6 +372,10 @@ export const messages = {
   'kept.keep': 'Download',
   'kept.keep.about': 'To listen offline in Kadenza',
   'kept.drop': 'Remove download',
+  'kept.last_copies': {
+    one: '{n} song stays in Downloads, because the library no longer has it.',
+    other: '{n} songs stay in Downloads, because the library no longer has them.',
+  },
   'kept.is': 'Downloaded',
   'kept.done': { one: '{n} song downloaded', other: '{n} songs downloaded' },
   'kept.failed': 'Couldn’t download “{title}”. Check your connection and try again.',

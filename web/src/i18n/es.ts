@@ -369,6 +369,10 @@ export const messages: Messages = {
   'kept.keep': 'Descargar',
   'kept.keep.about': 'Para escuchar sin conexión en Kadenza',
   'kept.drop': 'Eliminar descarga',
+  'kept.last_copies': {
+    one: '{n} canción sigue en Descargas porque ya no está en la biblioteca.',
+    other: '{n} canciones siguen en Descargas porque ya no están en la biblioteca.',
+  },
   'kept.is': 'Descargada',
   'kept.done': { one: '{n} canción descargada', other: '{n} canciones descargadas' },
   'kept.failed': 'No se ha podido descargar «{title}». Comprueba tu conexión e inténtalo de nuevo.',

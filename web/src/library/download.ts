@@ -78,6 +78,17 @@ export async function downloadAudio(
   return isOriginal ? undefined : audio.size;
 }
 
+/** What a node has found by decoding the song. That takes it a while after an upload or a scan. */
+export function audioState(id: string, signal: AbortSignal): Promise<'intact' | 'damaged' | 'pending'> {
+  return getFromNode<DerivedFacts>(`/songs/${id}/waveform`, signal).then(
+    ({ damaged }) => (damaged ? 'damaged' : 'intact'),
+    (error: unknown) => {
+      if (error instanceof ApiError && error.status === 503) return 'pending';
+      throw error;
+    },
+  );
+}
+
 /** Stores what it gets of the cover, lyrics and waveform. Resolves to false if asking again later may bring more. */
 export async function downloadDetails({ id, cover_hash, lyrics_hash }: Song): Promise<boolean> {
   const signal = AbortSignal.timeout(detailsTimeoutMs);

@@ -8,7 +8,7 @@ import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
 import { go } from '../router.svelte';
-import { keptSong, keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong } from '../storage/database';
+import { keptSong, keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong, type StoredPlaylist } from '../storage/database';
 import { keptAudio, removeBytes } from '../storage/kept';
 import { Explained } from '../ui/attempt';
 import { toast } from '../ui/toasts.svelte';
@@ -161,6 +161,16 @@ class Kept {
     return this.releasePlaylist(id, downloadedPlaylists.get(id)?.entries.map(({ song }) => song));
   }
 
+  /** Removes a playlist's download, except the songs that could not be downloaded again. Resolves to their number. */
+  async removePlaylist({ id, entries }: Playlist): Promise<number> {
+    const stored = downloadedPlaylists.get(id);
+    if (!stored) return 0;
+    const rows: StoredPlaylist['entries'] = [...entries, ...stored.entries];
+    const songs = rows.filter(({ song, absent }) => absent || song.removed || song.missing).map(({ song }) => song);
+    await this.releasePlaylist(id, songs);
+    return new Set(songs.map((song) => song.id).filter((one) => this.has(one))).size;
+  }
+
   /** Finished downloads of the `spared` songs stay, as if the listener had chosen each. */
   async releasePlaylist(id: string, spared: Song[] = []): Promise<void> {
     const finished = spared.map((song) => song.id).filter((one) => this.has(one));
@@ -244,12 +254,19 @@ class Kept {
     // Another tab may be working through the same wishes, and its download must survive a failure here.
     let wrote = false;
     try {
-      const { downloadAudio, downloadDetails } = await import('./download');
+      const { audioState, downloadAudio, downloadDetails } = await import('./download');
       const stored = await keptSong(id);
       if (stored && !this.has(id)) this.songs = [...this.songs, stored];
       const needsAudio = this.#wanted.has(id) && this.#lacksAudio(song);
       // Removed in another tab.
       if (!needsAudio && !stored) return await this.drop([id]).then(() => true);
+      // If a folder's file rots without a backup, its download may be the last good copy.
+      const state = needsAudio && stored && stored.song.audio_hash !== song.audio_hash ? await audioState(id, controller.signal) : 'intact';
+      if (state === 'damaged' && this.#wanted.get(id) === song) {
+        this.#wanted.delete(id);
+        await this.#storeWishes([], new Set([id]));
+      }
+      if (state !== 'intact') return true;
       const transcodedBytes = needsAudio
         ? await downloadAudio(song, this.#converted.has(id), controller.signal, (share) => this.fetching.set(id, share))
         : this.get(id)?.transcodedBytes;

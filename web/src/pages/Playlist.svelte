@@ -142,11 +142,9 @@
   }
   function deleteIt(name: string) {
     confirmAction(t('action.delete_named', { name }), t('playlist.delete.why'), t('action.delete'), async () => {
-      const [playlistId, downloaded] = [id, downloadedPlaylists.has(id)];
-      // Undo could not download these again.
-      const lastCopies = playlist!.entries.map(({ song }) => song).filter(({ removed, missing }) => removed || missing);
+      const [playlistId, deleted, downloaded] = [id, playlist!, downloadedPlaylists.has(id)];
       await api.deletePlaylist(playlistId);
-      await kept.releasePlaylist(playlistId, downloaded ? lastCopies : []);
+      await kept.removePlaylist(deleted);
       toast(t('playlist.deleted', { name }), {
         label: t('action.undo'),
         run: () => undoDeletion(playlistId, downloaded),

@@ -43,7 +43,9 @@ export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   const entries = [
     ...playlist.entries,
     ...doubtful.map((entry) => ({ ...entry, missingSince: entry.missingSince ?? Date.now() })),
-    ...dropped.filter(({ song }) => absent.has(song)).map((entry) => ({ ...entry, missingSince: undefined })),
+    ...dropped
+      .filter(({ song }) => absent.has(song))
+      .map((entry) => ({ ...entry, missingSince: undefined, absent: true })),
   ];
   // Keeping the stored `changed` makes the next update ask again.
   return { ...playlist, changed: doubtful.length > 0 ? stored.changed : playlist.changed, entries };

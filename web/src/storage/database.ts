@@ -22,10 +22,13 @@ export interface RememberedNode {
   away?: boolean;
 }
 
-/** `missingSince`: when a node first did not list it. `declined`: the listener has removed the song's download. */
+/**
+ * `missingSince`: when a node first did not list it. `declined`: the listener has removed the song's download.
+ * `absent`: the entry is kept only because the library lacks its song.
+ */
 export interface StoredPlaylist extends Playlist {
   missingSince?: number;
-  entries: (Playlist['entries'][number] & { missingSince?: number; declined?: boolean })[];
+  entries: (Playlist['entries'][number] & { missingSince?: number; declined?: boolean; absent?: boolean })[];
 }
 
 export interface KeptPlaylist {

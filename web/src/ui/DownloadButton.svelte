@@ -10,6 +10,7 @@
   import { kept } from '../library/kept.svelte';
   import { downloadedPlaylists } from '../playlists/downloaded.svelte';
   import ExplainedItem from './ExplainedItem.svelte';
+  import { toast } from './toasts.svelte';
 
   interface Props {
     songs: Song[];
@@ -31,9 +32,13 @@
   const about = $derived(pending.length > 0 || done ? undefined : t('kept.keep.about'));
   const Icon = $derived(pending.length > 0 ? Stop : done ? Check : Down);
 
+  async function remove(downloaded: Playlist) {
+    const n = await kept.removePlaylist(downloaded);
+    if (n > 0) toast(t('kept.last_copies', { n }));
+  }
   function toggle() {
     if (pending.length === 0 && !done) return playlist ? kept.keepPlaylist(playlist) : kept.keep(songs);
-    if (playlist) return done ? kept.releasePlaylist(playlist.id) : kept.cancelPlaylist(playlist.id);
+    if (playlist) return done ? remove(playlist) : kept.cancelPlaylist(playlist.id);
     const ids = (done ? songs : pending).map(({ id }) => id);
     return item ? kept.drop(ids) : kept.release(ids);
   }

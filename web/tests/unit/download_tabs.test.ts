@@ -15,6 +15,7 @@ const audio = new Set<string>();
 let transfer: () => Promise<void>;
 let details: () => Promise<boolean>;
 let deletion: (() => Promise<void>) | undefined;
+let decoded: 'intact' | 'damaged' | 'pending';
 let served: Playlist | undefined;
 let online: boolean[];
 let laptops: boolean[];
@@ -50,6 +51,7 @@ vi.mock('../../src/storage/database', async () => ({
   removeKept: async (id: string) => records.delete(id),
 }));
 vi.mock('../../src/library/download', () => ({
+  audioState: async () => decoded,
   downloadAudio: ({ id }: Song) => transfer().then(() => void audio.add(id)),
   downloadDetails: () => details(),
 }));
@@ -70,6 +72,7 @@ beforeEach(() => {
   transfer = async () => {};
   details = async () => true;
   deletion = undefined;
+  decoded = 'intact';
   vi.stubGlobal('navigator', {});
   [online, laptops, channels] = [[true, true, true], [false], []];
   songResponse = () => Response.json({}, { status: 503 });
@@ -350,6 +353,23 @@ it('does not replace a download with the audio that a stale node lists', async (
   expect(kept.get('a')?.song.audio_hash).toBe('audio 2');
 });
 
+it('replaces a download only when its new audio has been decoded without damage', async () => {
+  const { kept, idle } = await openTab();
+  await kept.keep([song('a')]).then(idle);
+  const replaced = { ...song('a'), audio_hash: 'new', generation: 1 };
+  for (const [state, wishes] of [
+    ['pending', 1],
+    ['damaged', 0],
+  ] as const) {
+    decoded = state;
+    await kept.refresh(replaced).then(idle);
+    expect([records.get('a')!.song, settings.get('wanted')]).toEqual([song('a'), Array(wishes).fill(replaced)]);
+  }
+  decoded = 'intact';
+  await kept.refresh(replaced).then(idle);
+  expect(records.get('a')!.song).toEqual(replaced);
+});
+
 it('remembers a removed download while its song is in the trash', async () => {
   const { kept, idle } = await openTab();
   const trip = playlist('trip', 'a');
@@ -452,8 +472,26 @@ it('keeps a last copy whose greyed row somebody takes out of the playlist', asyn
   await kept.followPlaylist({ ...playlist('trip'), entries, changed: now });
   await kept.followPlaylist({ ...playlist('trip'), changed: later });
   expect([...audio]).toEqual(['gone']);
-  await kept.releasePlaylist('trip');
+  await kept.removePlaylist(playlist('trip'));
+  expect([...audio]).toEqual(['gone']);
+  await kept.release(['gone']);
   expect([...audio]).toEqual([]);
+});
+
+it("keeps only the last copies when a playlist's download is removed without a network", async () => {
+  const { kept, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'lost', 'new'), smart: true }).then(idle);
+  await kept.followPlaylist({
+    ...playlist('trip', 'a'),
+    entries: [
+      { id: 'a', song: song('a') },
+      { id: 'lost', song: lost },
+    ],
+    smart: true,
+  });
+  vi.stubGlobal('fetch', () => Promise.reject(new Error('the network is gone')));
+  expect(await kept.removePlaylist(playlist('trip', 'a'))).toBe(2);
+  expect([[...audio], settings.get('playlists')]).toEqual([['lost', 'new'], []]);
 });
 
 it('asks again whether a download is the last copy after the lookup has failed', async () => {
