@@ -115,8 +115,8 @@ ExitCode run_health(const CommandLine& line, Console& console) {
     print_scrub(console, core::json_member(*health, "scrub"));
     print_song_set(console, health->at("lost"),
                    tr("Lost songs. If you still have their disk, mount it and restart its node. If they were "
-                      "retagged in a library folder, “kadenza folder restore PATH --other-rips” may find an "
-                      "earlier version. Otherwise "
+                      "retagged in a library folder, “kadenza folder restore PATH --other-rips” with their "
+                      "album's directory may find an earlier version. Otherwise "
                       "upload them again with “kadenza upload --verify FILE”, or remove them with "
                       "“kadenza song remove ID”:"));
     print_song_set(console, health->at("unavailable"),

@@ -23,8 +23,9 @@ def is_dropping(node):
     return "dropping_old_tags" in [notice["kind"] for notice in status(node)["notices"]]
 
 
-def consent_marker(node):
-    return node.data / "folders" / f"{node.disk.id}.drop-old-tags"
+def is_open(node):
+    """Whether the consent still covers new retags."""
+    return not (node.data / "folders" / f"{node.disk.id}.drop-old-tags").read_text().isdigit()
 
 
 def stored(node, files):
@@ -172,7 +173,7 @@ def test_a_consent_for_a_file_that_never_fits_covers_no_later_retag(world):
     scan(ana, (good := album("Tides", 100, tracks=2, genre="Folk")) | concert(genre="Folk"))
     command(ana, "folder", "drop-old-tags", "--yes")
     wait_equal(lambda: stored(ben, old), hashes(concert()), "the old versions give way")
-    wait_for_none(lambda: not consent_marker(ana).read_text(), "the consent is closed to later retags")
+    wait_for_none(lambda: is_open(ana), "the consent is closed to later retags")
     scan(ana, wrong := album("Tides", 100, tracks=2, genre="Mistake"))
     wait_equal(lambda: stored(ben, wrong), hashes(wrong), "the later retag is backed up")
     assert command(ana, "folder", "drop-old-tags", "--dry-run")["preview"]["files"]["kept_elsewhere"] == 3
@@ -192,7 +193,7 @@ def test_a_later_retag_that_takes_the_spare_space_is_advised_its_own_consent(wor
     restart(world, ben, capacity=used + longer * 3 // 4)
     scan(ana, first := tracks("Long", 1, 100, genre="Folk"))
     command(ana, "folder", "drop-old-tags", "--yes")
-    wait_for_none(lambda: not consent_marker(ana).read_text(), "the consent is closed to later retags")
+    wait_for_none(lambda: is_open(ana), "the consent is closed to later retags")
     scan(ana, later := tracks("Short", 2, 50, genre="Folk"))
     wait_equal(lambda: stored(ben, later), hashes(later), "the later retag is backed up")
     restart(world, ben, capacity=used + longer * 5 // 4)
@@ -202,13 +203,34 @@ def test_a_later_retag_that_takes_the_spare_space_is_advised_its_own_consent(wor
 
 
 @pytest.mark.timeout(600)
+def test_a_consent_covers_no_retag_made_while_the_node_was_off_for_long(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, old := album("Tides", 100) | album("Waves", 200))
+    back_up(ana, good := album("Tides", 100, genre="Folk"))
+    world.stop(ben)
+    scan(ana, album("Waves", 200, genre="Folk"))  # this one never reaches the friend
+    command(ana, "folder", "drop-old-tags", "--yes")
+    world.stop(ana)
+    for path, content in (album("Tides", 100, genre="Mistake") | album("Waves", 200, genre="Mistake")).items():
+        ana.disk.write(path, content)
+    world.day += 1
+    for node in (ana, ben):
+        world.start(node)
+    back_up(ana, {})
+    wait_for_none(lambda: is_dropping(ana), "the consent ends")
+    kept = good | album("Waves", 200)
+    assert {entry["hash"] for entry in trash(ana)} & set(hashes(old) + hashes(good)) == set(hashes(kept))
+    assert stored(ben, kept) == hashes(kept)
+
+
+@pytest.mark.timeout(600)
 def test_a_consent_that_waits_for_a_node_covers_no_later_retag(world):
     ana, ben, cleo = world.join(), world.join(), world.join()
     back_up(ana, album("Tides", 100))
     world.stop(cleo, kill=True)
     back_up(ana, good := album("Tides", 100, genre="Folk"))
     command(ana, "folder", "drop-old-tags", "--yes")
-    wait_for_none(lambda: not consent_marker(ana).read_text(), "the backup has caught up")
+    wait_for_none(lambda: is_open(ana), "the backup has caught up")
     world.stop(ben, kill=True)
     restart(world, ana)
     time.sleep(3 * FIRST_PASS_SECONDS)  # a pass that rightly does nothing leaves no trace to wait for

@@ -298,8 +298,9 @@ ExitCode run_drop_old_tags(const CommandLine& line, const FolderOptions& options
   return show_folder_answer(line, console, answer, [&](const boost::json::value&) {
     console.out << (options.keep_old_tags
                         ? tr("The remaining old versions stay in the trash for their 30 days.")
-                        : tr("Each old version is deleted once its new one is verified, until the backup has "
-                             "caught up. See “kadenza folder status”."))
+                        : tr("Each old version is deleted once its new one is verified. That includes "
+                             "further retags, until none has come for a minute. See “kadenza folder status”, "
+                             "or stop it with --cancel."))
                 << '\n';
   });
 }

@@ -329,7 +329,7 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
                       "If their library folder was removed, or left the setting serve.folder, run “kadenza "
                       "folder add PATH”. If you still have their disk, mount it and restart its node. "
                       "If they were retagged in a library folder, “kadenza folder restore PATH --other-rips” "
-                      "may find an earlier version. "
+                      "with their album's directory may find an earlier version. "
                       "Otherwise upload them again with “kadenza upload --verify FILE”, "
                       "or remove them with “kadenza song remove”, or with "
                       "“kadenza folder prune” if you deleted their files.",

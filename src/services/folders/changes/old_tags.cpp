@@ -35,8 +35,9 @@ constexpr auto kOldTagsTimeout = std::chrono::minutes(10);
 /// A replica needs the old version as the basis of its delta. One without space for a single file gets the
 /// whole files instead, once nothing has expired for this long.
 constexpr auto kSlowReplicaWait = std::chrono::hours(1);
-/// A tagger that has changed nothing for this long is taken to have finished.
-constexpr auto kIdleBeforeCutoff = std::chrono::minutes(1);
+/// A tagger has finished once no retag has come for this long. A running scan may take longer to find the
+/// next.
+constexpr auto kQuietWhileIdle = std::chrono::minutes(1), kQuietMax = std::chrono::minutes(10);
 /// Reading all holds takes at most one part in this many of the time.
 constexpr int kSurveyShare = 20;
 
@@ -57,24 +58,26 @@ std::filesystem::path OldTags::marker() const {
 Task<void> OldTags::load() {
   if (loaded_) co_return;
   std::optional<core::WallTime> cutoff;
+  std::int64_t given_ms = 0;
   auto look = [&] {
     if (std::int64_t ms = 0; std::ifstream(marker()) >> ms) cutoff.emplace(std::chrono::milliseconds(ms));
+    if (std::string word; !cutoff) std::ifstream(marker()) >> word >> given_ms;
     std::error_code error;
     return std::filesystem::exists(marker(), error);
   };
   const bool given = co_await core::run_on(context_.blocking, std::move(look));
   if (std::exchange(loaded_, true)) co_return;
   consent_ = given;
+  given_ = core::WallTime(std::chrono::milliseconds(given_ms));
   cutoff_ = cutoff;
 }
 
-Task<void> OldTags::set_cutoff(std::uint64_t request) {
-  const auto now = context_.clock.wall_now();
+Task<void> OldTags::set_cutoff(core::WallTime cutoff, std::uint64_t request) {
   const auto turn = co_await saving_.acquire(kOldTagsTimeout);
   if (!turn || !consent_ || request != requests_) co_return;
-  cutoff_ = now;
+  cutoff_ = cutoff;
   auto write = [&] {
-    return core::replace_file(marker(), std::to_string(now.time_since_epoch().count()), 0600);
+    return core::replace_file(marker(), std::to_string(cutoff.time_since_epoch().count()), 0600);
   };
   (void)co_await core::run_on(context_.blocking, std::move(write));
 }
@@ -95,12 +98,15 @@ Task<Result<void>> OldTags::set_consent(bool given) {
     }
   }
   co_await load();
-  if (given == consent_ && !cutoff_) co_return Result<void>();
-  auto write = [this, given] {
-    return given ? core::replace_file(marker(), "", 0600) : core::remove_file(marker());
+  if (!given && !consent_) co_return Result<void>();
+  const auto now = context_.clock.wall_now();
+  auto write = [&] {
+    const auto text = "open " + std::to_string(now.time_since_epoch().count());
+    return given ? core::replace_file(marker(), text, 0600) : core::remove_file(marker());
   };
   KADENZA_CO_TRY_VOID(co_await core::run_on(context_.blocking, std::move(write)));
   advanced_ = context_.clock.now();
+  given_ = now;
   cutoff_.reset();
   consent_ = given;
   co_return Result<void>();
@@ -110,16 +116,18 @@ Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey(core::LossPreview* 
   const auto began = context_.clock.now();
   std::vector<Retagged> trashed;
   std::map<core::SongId, core::SongId> retags;
+  std::set<core::SongId> retagged_later;                     // than the cutoff
   std::map<core::SongId, std::size_t> active, intermediate;  // indexes into `files`
   std::map<core::SongId, library::FileSong> stored;
   std::vector<library::FileSong> files;
   library::HoldVisitor note = [&](const library::FileSong& file, const core::Song& row) {
     if (const auto next = retag_of(row)) {
       retags.emplace(row.id, *next);
-      if (row.missing || core::is_expired(row)) return;
       const auto release = core::release_of(row);
-      trashed.push_back({row.id, *next, row.audio, row.size, !cutoff_ || release->date <= *cutoff_,
-                         preview != nullptr ? release->path : ""});
+      last_retag_ = std::max<core::WallTime>(last_retag_, release->date);
+      if (cutoff_ && release->date > *cutoff_) retagged_later.insert(row.id);
+      if (row.missing || core::is_expired(row)) return;
+      trashed.push_back({row.id, *next, row.audio, row.size, preview != nullptr ? release->path : ""});
       stored.emplace(row.id, file);
     } else if (core::is_active_hold(row)) {
       active.emplace(row.id, files.size());
@@ -143,22 +151,26 @@ Task<Result<std::vector<OldTags::Retagged>>> OldTags::survey(core::LossPreview* 
   const auto copies_wanted = context_.clock.now() < advanced_ + kSlowReplicaWait ? backup.copies_wanted : 1;
   std::erase_if(trashed, [&](const Retagged& version) {
     auto latest = version.successor;
-    bool is_superseded = false;
+    bool is_superseded = false, is_covered = !retagged_later.contains(version.hold);
     for (std::set<core::SongId> seen; retags.contains(latest) && seen.insert(latest).second;) {
       if (intermediate.contains(latest) && backup.files[intermediate.at(latest)].readable_as)
         is_superseded = true;
+      if (is_covered && !is_superseded && retagged_later.contains(latest)) {
+        is_covered = false;
+        awaits_replica_ = awaits_replica_ || !backup.complete;  // an offline node may have `latest`
+      }
       latest = retags.at(latest);
     }
     // If that one is in the trash too, this one may be all that is left of the audio for its 30 days.
     if (!active.contains(latest)) return true;
     counted_.bytes += version.size;
-    if (!version.is_covered) counted_.later_bytes += version.size;
+    if (!is_covered) counted_.later_bytes += version.size;
     if (preview != nullptr)
       add_to_preview(*preview, core::Loss::kNone, version.path, {version.hold, version.file, version.size});
     const auto copies = backup.files[active.at(latest)].copies;
     const bool is_expendable = is_superseded || copies > 0;
     if (is_expendable) counted_.expendable_bytes += version.size;
-    if (!version.is_covered) return true;
+    if (!is_covered) return true;
     const bool is_basis = !is_superseded && copies < copies_wanted;
     awaits_replica_ = awaits_replica_ || (is_expendable ? is_basis : !backup.complete);
     return is_basis || !is_expendable;
@@ -189,20 +201,23 @@ Task<Result<std::uint64_t>> OldTags::expire(std::vector<Retagged> versions) {
 
 Task<void> OldTags::run(HasCaughtUp has_caught_up, IsIdle is_idle) {
   co_await load();
+  // The node cannot tell when the retags that it will find now were made.
+  if (consent_ && !cutoff_ && started_ > given_ + kQuietMax) co_await set_cutoff(started_, requests_);
+  const auto is_cutoff_due = [&] {
+    const auto quiet = context_.clock.wall_now() - std::max({started_, given_, last_retag_});
+    return !cutoff_ && quiet >= (is_idle() ? kQuietWhileIdle : kQuietMax);
+  };
   core::Duration pause{};
-  core::Duration idle_for{};  // between passes, since a scan during one would go unseen
   core::Instant due{};
   bool is_retry = false;
   for (auto request = requests_; !folder_.stopping;) {
     co_await context_.timers.sleep_until(context_.clock.now() + kOldTagsPause.first);
-    idle_for =
-        consent_ && request == requests_ && is_idle() ? idle_for + kOldTagsPause.first : core::Duration();
-    const bool is_cutoff_due = !cutoff_ && idle_for >= kIdleBeforeCutoff;
-    if (!consent_ || (request == requests_ && context_.clock.now() < due && !is_cutoff_due)) continue;
+    if (!consent_ || (request == requests_ && context_.clock.now() < due && !is_cutoff_due())) continue;
     request = requests_;
     bool is_last_pass = co_await has_caught_up();
-    if (!cutoff_ && (is_last_pass || is_cutoff_due)) co_await set_cutoff(request);
+    if (is_last_pass && !cutoff_) co_await set_cutoff(context_.clock.wall_now(), request);
     auto versions = co_await survey();
+    if (is_cutoff_due()) co_await set_cutoff(context_.clock.wall_now(), request);
     // With a file that never fits, the backup never catches up.
     if (cutoff_ && counted_.bytes == counted_.later_bytes) is_last_pass = true;
     Result<std::uint64_t> expired = core::fail(core::Errc::kUnavailable);

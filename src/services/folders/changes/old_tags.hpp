@@ -19,9 +19,10 @@ namespace kadenza::services::folders {
 /// expiry guard decides about each. On the context's strand; `folder` outlives it.
 ///
 /// A consent is open at first: it covers new retags too, since the tagger may still be running. It gets a
-/// cutoff when the backup has caught up or the folder has been idle for a minute, so that a later, wrong
-/// retag can be undone however long the backup waits for space or for a node. It ends when the backup has
-/// caught up, or when no version from before the cutoff is left.
+/// cutoff when the backup has caught up, when the retags have stopped coming, or at a later restart.
+/// From then on, a version gives way only to one from before the cutoff, so a wrong retag can be undone
+/// however long the backup waits for space or for a node. The consent ends when the backup has caught up, or
+/// when it covers no version any more.
 class OldTags {
  public:
   using HasCaughtUp = std::function<core::Task<bool>()>;
@@ -44,13 +45,12 @@ class OldTags {
     core::SongId hold, successor;
     core::Digest file;
     std::uint64_t size = 0;
-    bool is_covered = true;  ///< retagged before any cutoff
-    std::string path = {};   ///< only for a preview
+    std::string path = {};  ///< only for a preview
   };
 
   std::filesystem::path marker() const;
   core::Task<void> load();
-  core::Task<void> set_cutoff(std::uint64_t request);
+  core::Task<void> set_cutoff(core::WallTime cutoff, std::uint64_t request);
   /// Updates `counted_`, and returns the covered versions of which a later retag is on the other nodes.
   /// `preview` gets all that `counted_` counts.
   core::Task<core::Result<std::vector<Retagged>>> survey(core::LossPreview* preview = nullptr);
@@ -61,8 +61,10 @@ class OldTags {
   const Context& context_ = folder_.context;
   core::Semaphore saving_{1};
   bool loaded_ = false, consent_ = false;
+  core::WallTime given_{}, last_retag_{};
   std::optional<core::WallTime> cutoff_;
-  std::uint64_t requests_ = 0;  ///< calls of set_consent()
+  const core::WallTime started_ = context_.clock.wall_now();  ///< before the first scan
+  std::uint64_t requests_ = 0;                                ///< calls of set_consent()
   FolderCoverage::OldTags counted_;
   core::Instant counted_until_{};
   core::Instant advanced_ = context_.clock.now();  ///< the consent was given, or a version expired

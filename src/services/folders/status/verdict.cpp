@@ -189,11 +189,11 @@ std::vector<Verdict::Cause> notices_of(const FolderSettings& settings, const Fol
   if (const auto& silent = coverage.events.lost_notifications)
     notices.push_back({BackupCause::kNoNotifications, *silent});
   if (coverage.old_tags.dropping) {
-    notices.push_back({BackupCause::kDroppingOldTags,
-                       core::message("folder_notice_old_tags",
-                                     "Until the backup has caught up, the earlier tags of each retagged file "
-                                     "are deleted as soon as its new version is verified. This waits while a "
-                                     "node that stores them is offline.")});
+    notices.push_back(
+        {BackupCause::kDroppingOldTags,
+         core::message("folder_notice_old_tags",
+                       "The earlier tags that you gave up are deleted as soon as their new versions are "
+                       "verified. This waits while a node that stores them is offline.")});
   }
   if (coverage.corrupt.count > 0) {
     notices.push_back({BackupCause::kCorrupt,
