@@ -373,8 +373,8 @@ export const messages = {
   'kept.keep.about': 'To listen offline in Kadenza',
   'kept.drop': 'Remove download',
   'kept.last_copies': {
-    one: '{n} song stays in Downloads, because the library no longer has it.',
-    other: '{n} songs stay in Downloads, because the library no longer has them.',
+    one: '{n} song stays in Downloads, because this may be its last good copy.',
+    other: '{n} songs stay in Downloads, because these may be their last good copies.',
   },
   'kept.is': 'Downloaded',
   'kept.done': { one: '{n} song downloaded', other: '{n} songs downloaded' },

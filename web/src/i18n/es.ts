@@ -370,8 +370,8 @@ export const messages: Messages = {
   'kept.keep.about': 'Para escuchar sin conexión en Kadenza',
   'kept.drop': 'Eliminar descarga',
   'kept.last_copies': {
-    one: '{n} canción sigue en Descargas porque ya no está en la biblioteca.',
-    other: '{n} canciones siguen en Descargas porque ya no están en la biblioteca.',
+    one: '{n} canción sigue en Descargas porque puede ser su última copia en buen estado.',
+    other: '{n} canciones siguen en Descargas porque pueden ser sus últimas copias en buen estado.',
   },
   'kept.is': 'Descargada',
   'kept.done': { one: '{n} canción descargada', other: '{n} canciones descargadas' },

@@ -23,6 +23,7 @@ import { transfer } from './transfer';
 
 const coverPixels = 768;
 const detailsTimeoutMs = 60_000;
+const probeTimeoutMs = 15_000;
 
 type Progress = (share: number) => void;
 
@@ -79,7 +80,7 @@ export async function downloadAudio(
 }
 
 /** What a node has found by decoding the song. That takes it a while after an upload or a scan. */
-export function audioState(id: string, signal: AbortSignal): Promise<'intact' | 'damaged' | 'pending'> {
+export function audioState(id: string, signal?: AbortSignal): Promise<'intact' | 'damaged' | 'pending'> {
   return getFromNode<DerivedFacts>(`/songs/${id}/waveform`, signal).then(
     ({ damaged }) => (damaged ? 'damaged' : 'intact'),
     (error: unknown) => {
@@ -87,6 +88,16 @@ export function audioState(id: string, signal: AbortSignal): Promise<'intact' | 
       throw error;
     },
   );
+}
+
+/** Whether a node can read the song's file. Rejects if none responds. */
+export async function isServed(id: string): Promise<boolean> {
+  const response = await fetch(downloadUrl(await middleware.liveNode(), audioPath(id, null)), {
+    headers: { Range: 'bytes=0-0' },
+    cache: 'no-store',
+    signal: AbortSignal.timeout(probeTimeoutMs),
+  });
+  return response.ok && (await response.blob()).size > 0;
 }
 
 /** Stores what it gets of the cover, lyrics and waveform. Resolves to false if asking again later may bring more. */

@@ -12,12 +12,12 @@ import { kept } from './kept.svelte';
 const followEveryMs = 5 * 60_000;
 
 async function noteMissing(id: string): Promise<void> {
-  const { isDeleted, notInLibrary } = await import('../playlists/absence');
+  const { isDeleted, lastCopies } = await import('../playlists/absence');
   const before = downloadedPlaylists.get(id);
   const deleted = before && (await isDeleted(before));
-  const lastCopies = deleted ? await notInLibrary(before.entries.map(({ song }) => song)) : [];
+  const spared = deleted ? await lastCopies(before.entries.map(({ song }) => song)) : [];
   await kept.reload();
-  if (deleted) return kept.releasePlaylist(id, lastCopies);
+  if (deleted) return kept.releasePlaylist(id, spared);
   const stored = downloadedPlaylists.get(id);
   if (stored && !stored.missingSince) await downloadedPlaylists.put({ ...stored, missingSince: Date.now() });
 }

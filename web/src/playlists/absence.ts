@@ -2,6 +2,7 @@
 // When a download may be deleted because a node no longer lists it. See "Downloads" in docs/design/decisions/player.md.
 import { request } from '../api/client';
 import type { Network, Song } from '../api/types';
+import { kept } from '../library/kept.svelte';
 import type { StoredPlaylist } from '../storage/database';
 
 const graceMs = 7 * 24 * 3600_000;
@@ -21,15 +22,30 @@ export async function allNodesOnline(): Promise<boolean> {
   );
 }
 
-/** The songs that the library lacks: they were removed, their file is lost, or the node's backup predates them. */
-export async function notInLibrary(songs: Song[]): Promise<Song[]> {
-  const present = new Set<string>();
+/** Leaves out the songs that were removed, whose folder file is gone, or that the node's backup predates. */
+export async function inLibrary(songs: Song[]): Promise<Map<string, Song>> {
+  const present = new Map<string, Song>();
   for (let at = 0; at < songs.length; at += lookupMax) {
     const ids = songs.slice(at, at + lookupMax).map(({ id }) => id);
     const { items } = await request<{ items: Song[] }>('POST', '/songs/lookup', { songs: ids });
-    for (const { id, missing } of items) if (!missing) present.add(id);
+    for (const song of items) if (!song.missing) present.set(song.id, song);
   }
-  return songs.filter(({ id }) => !present.has(id));
+  return present;
+}
+
+/** The downloaded songs that the library lacks, cannot read, or has only with other audio that is damaged. */
+export async function lastCopies(songs: Song[]): Promise<Song[]> {
+  const downloaded = songs.filter(({ id }) => kept.has(id));
+  if (downloaded.length === 0) return [];
+  const [present, { audioState, isServed }] = await Promise.all([inLibrary(downloaded), import('../library/download')]);
+  async function isReplaceable(id: string): Promise<boolean> {
+    const song = present.get(id);
+    if (!song || !(await isServed(id))) return false;
+    return song.audio_hash === kept.get(id)?.song.audio_hash || (await audioState(id)) === 'intact';
+  }
+  const last: Song[] = [];
+  for (const song of downloaded) if (!(await isReplaceable(song.id))) last.push(song);
+  return last;
 }
 
 /** Call each time that a node does not know the playlist. */

@@ -5,7 +5,7 @@ import { asDownloaded } from '../library/copies';
 import { kept } from '../library/kept.svelte';
 import { annotations } from '../personal/annotations.svelte';
 import type { StoredPlaylist } from '../storage/database';
-import { allNodesOnline, isPastGrace, notInLibrary } from './absence';
+import { allNodesOnline, inLibrary, isPastGrace, lastCopies } from './absence';
 import { downloadedPlaylists, favoritesId } from './downloaded.svelte';
 
 /** With the entries of removed songs in their places. Applying it again changes nothing. */
@@ -24,7 +24,7 @@ function wasEditedOut({ song }: PlaylistEntry, stored: Playlist, listed: Playlis
 }
 
 /**
- * What to store of a downloaded playlist. The download of a song that the library lacks may be the last copy, so it
+ * What to store of a downloaded playlist. The download of a song that no node can serve may be the last copy, so it
  * stays, whoever has removed its row. So does a song that the node may have missed.
  */
 export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
@@ -37,12 +37,17 @@ export async function forDownload(listed: Playlist): Promise<StoredPlaylist> {
   if (doubtful.length > 0 && (await allNodesOnline())) doubtful = [];
   const held = new Set(doubtful);
   const dropped = omitted.filter((entry) => !held.has(entry) && kept.has(entry.song.id));
-  const lastCopies = await notInLibrary(dropped.map(({ song }) => song)).catch(() => null);
-  if (!lastCopies) doubtful = [...doubtful, ...dropped];
-  const absent = new Set(lastCopies);
+  const last = await lastCopies(dropped.map(({ song }) => song)).catch(() => null);
+  if (!last) doubtful = [...doubtful, ...dropped];
+  const absent = new Set(last);
+  const present = await inLibrary(doubtful.map(({ song }) => song)).catch(() => null);
   const entries = [
     ...playlist.entries,
-    ...doubtful.map((entry) => ({ ...entry, missingSince: entry.missingSince ?? Date.now() })),
+    ...doubtful.map((entry) => ({
+      ...entry,
+      missingSince: entry.missingSince ?? Date.now(),
+      absent: present ? !present.has(entry.song.id) : entry.absent,
+    })),
     ...dropped
       .filter(({ song }) => absent.has(song))
       .map((entry) => ({ ...entry, missingSince: undefined, absent: true })),

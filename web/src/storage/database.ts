@@ -24,7 +24,7 @@ export interface RememberedNode {
 
 /**
  * `missingSince`: when a node first did not list it. `declined`: the listener has removed the song's download.
- * `absent`: the entry is kept only because the library lacks its song.
+ * `absent`: the playlist no longer lists it, and no node can serve its song.
  */
 export interface StoredPlaylist extends Playlist {
   missingSince?: number;

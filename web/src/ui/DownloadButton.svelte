@@ -27,7 +27,11 @@
     return songs.filter(({ id }) => item || !kept.isPlaylistOnly(id));
   });
   const pending = $derived(own.filter(({ id }) => kept.isMissing(id)));
-  const done = $derived(songs.length > 0 && own.length === songs.length && own.every(({ id }) => kept.has(id)));
+  /** A playlist that lists nothing any more may still be downloaded. */
+  const isEmptied = $derived(playlist?.entries.length === 0 && downloadedPlaylists.has(playlist.id));
+  const done = $derived(
+    isEmptied || (songs.length > 0 && own.length === songs.length && own.every(({ id }) => kept.has(id))),
+  );
   const label = $derived(t(pending.length > 0 ? 'kept.cancel' : done ? 'kept.drop' : 'kept.keep'));
   const about = $derived(pending.length > 0 || done ? undefined : t('kept.keep.about'));
   const Icon = $derived(pending.length > 0 ? Stop : done ? Check : Down);
@@ -49,7 +53,7 @@
 {:else}
   <button
     class={['icon', { on: done }]}
-    disabled={songs.length === 0}
+    disabled={songs.length === 0 && !isEmptied}
     aria-label={label}
     title={about ? `${label}: ${about}` : label}
     onclick={toggle}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// A folder has no backup, so a download is the only good copy of a file that rots.
+// A node has no backup, so a download is the only good copy of a file that rots or is lost.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect, it, onTestFinished } from 'vitest';
@@ -9,7 +9,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Playlist } from '../../src/api/personal';
 import type { Song } from '../../src/api/types';
 import { hashOf } from '../../src/library/base32';
-import { launch, signIn, visitor } from './browser';
+import { downloadedIds, launch, signIn, visitor } from './browser';
 import { encode } from './encode';
 import { KadenzaNode, program, sha256, tone, until } from './node';
 
@@ -64,4 +64,37 @@ it('replaces a download with new audio, but not with audio that is damaged', asy
   await expect.poll(() => downloadOf(ids[1])).toBe(sha256(remastered));
   expect(await downloadOf(ids[0])).toBe(sha256(good));
   expect(complaints()).toEqual([]);
+});
+
+it('keeps the download of a song that leaves a playlist if the node has lost its file', async () => {
+  const [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
+  onTestFinished(async () => {
+    await browser.close();
+    await node.destroy();
+  });
+  const [lost, fine, stays] = await Promise.all(
+    ['Lost', 'Fine', 'Stays'].map(
+      async (title, at) => (await node.upload(tone(300 + 50 * at, 1), { title, artist: 'Ana' })) as Song,
+    ),
+  );
+  const body = JSON.stringify({ name: 'Trip', songs: [lost.id, fine.id, stays.id] });
+  const { id } = await node.api<Playlist>('/playlists', { method: 'POST', body });
+  const { page } = await visitor(browser);
+  await signIn(page, node, `/playlist/${id}`);
+  await page.getByRole('button', { name: 'Download', exact: true }).click();
+  await page.getByRole('button', { name: 'Remove download' }).waitFor();
+  await page.goto('about:blank');
+
+  await node.kill();
+  const [file] = globSync(join(node.data, 'blobs', '**', `${lost.audio_hash}*`));
+  rmSync(file);
+  await node.launch();
+  const { entries } = await node.api<Playlist>(`/playlists/${id}`);
+  await node.api(`/playlists/${id}`, {
+    method: 'PATCH',
+    body: JSON.stringify({ remove: [entries[0].id, entries[1].id] }),
+  });
+  await page.goto(`${node.url}/playlist/${id}`);
+  await expect.poll(() => downloadedIds(page)).not.toContain(fine.id);
+  expect(await downloadedIds(page)).toEqual([lost.id, stays.id].sort());
 });

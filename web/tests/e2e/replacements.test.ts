@@ -196,3 +196,19 @@ it('keeps a last copy that a smart playlist no longer lists when its download is
   expect(await downloadedIds(page)).toContain(songs[1].id);
   expect(await downloadedIds(page)).not.toContain(songs[0].id);
 });
+
+it('removes the download of a smart playlist that lists nothing any more', async () => {
+  const songs = await addAlbum('Moths', 'Lamp', ['Wing']);
+  const { id } = await send<Playlist>('POST', '/playlists', {
+    name: 'Night',
+    rules: { all: [{ is: { album: 'Lamp' } }] },
+  });
+  await page.goto(`${node.url}/playlist/${id}`);
+  await button('Download').tap();
+  await expect.poll(downloaded).toBe(1);
+  await remove(songs);
+  await page.reload();
+  await button('Remove download').tap();
+  await button('Download').waitFor();
+  await expect.poll(() => downloadedIds(page)).toContain(songs[0].id);
+});

@@ -31,6 +31,7 @@ class FakeChannel {
   }
 }
 const lost = { ...song('lost'), missing: true };
+const rotten = { ...song('rotten'), audio_hash: 'other', generation: 1 };
 const notFound = (message_id: string) => Response.json({ message_id }, { status: 404 });
 const afterDays = (days: number) => vi.setSystemTime(Date.now() + days * 86_400_000);
 
@@ -52,6 +53,7 @@ vi.mock('../../src/storage/database', async () => ({
 }));
 vi.mock('../../src/library/download', () => ({
   audioState: async () => decoded,
+  isServed: async (id: string) => id !== 'unreadable',
   downloadAudio: ({ id }: Song) => transfer().then(() => void audio.add(id)),
   downloadDetails: () => details(),
 }));
@@ -80,7 +82,8 @@ beforeEach(() => {
   vi.stubGlobal('fetch', async (url: string) => {
     if (url.includes('/playlists/trip')) return served ? Response.json(served) : notFound('playlist_not_found');
     if (url.endsWith('/star')) return new Response(null, { status: 204 });
-    if (url.endsWith('/songs/lookup')) return Response.json({ items: [song('a'), song('b'), lost] });
+    if (url.endsWith('/songs/lookup'))
+      return Response.json({ items: [song('a'), song('b'), lost, song('unreadable'), rotten] });
     if (!url.includes('/network')) return songResponse();
     const nodes = [
       ...online.map((healthy) => ({ healthy, capacity_bytes: 1e9 })),
@@ -538,4 +541,32 @@ it('keeps the download of a song that leaves a smart playlist because its file i
   await kept.keepPlaylist({ ...playlist('trip', 'a', 'lost'), smart: true }).then(idle);
   await kept.followPlaylist({ ...playlist('trip'), smart: true });
   expect([...audio]).toEqual(['lost']);
+});
+
+it.each(['emptied', 'deleted'])(
+  'keeps the downloads of unreadable and damaged songs when their playlist is %s',
+  async (how) => {
+    const { kept, syncDownloads, idle } = await openTab();
+    await kept.keepPlaylist({ ...playlist('trip', 'a', 'unreadable', 'rotten'), changed: now }).then(idle);
+    decoded = 'damaged';
+    served = how === 'emptied' ? { ...playlist('trip'), changed: later } : undefined;
+    await syncDownloads();
+    afterDays(1);
+    await syncDownloads();
+    expect([...audio]).toEqual(['unreadable', 'rotten']);
+  },
+);
+
+it("keeps last copies when a playlist's download is removed while a node is offline", async () => {
+  const { kept, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'b', 'gone', 'rotten'), smart: true }).then(idle);
+  [online, decoded] = [[true, false], 'damaged'];
+  const listed = {
+    ...playlist('trip'),
+    entries: [song('a'), rotten].map((one) => ({ id: one.id, song: one })),
+    smart: true,
+  };
+  await kept.followPlaylist(listed).then(idle);
+  expect(await kept.removePlaylist(listed)).toBe(2);
+  expect([...audio]).toEqual(['gone', 'rotten']);
 });
