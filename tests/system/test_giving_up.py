@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Commands show what they give up, and a folder's files are its owner's."""
+import contextlib
 import os
 import shutil
+import sqlite3
 import subprocess
 
 import pytest
 from kadenza import wait_until
-from retention.world import command, control, wait_for_none
+from retention.world import Refused, command, control, trash, wait_for_none
 from test_container import at_terminal
 from test_folder_backup import said, status, wait_backed_up
 from test_holds import album, alternates, back_up, check_restore, hashes, played, scan, upload
@@ -209,3 +211,31 @@ def test_hard_links_are_restored_as_links_and_copies_as_copies(world):
     wait_backed_up(ana)
     with world.restoring(bob, "folder", "restore", ana.disk.id) as target:
         assert (target / "link.mp3").samefile(target / "Tides/1.mp3") and (target / "copy.mp3").stat().st_nlink == 1
+
+
+def test_a_folder_whose_node_died_before_listing_it_can_be_forgotten(world):
+    ana, ben = world.join(), world.join()
+    back_up(ana, files := album("Tides", 10))
+    folder_id, lost = ana.disk.id, hashes({0: files.pop("Tides/1.mp3")})[0]
+    for node in (ana, ben):
+        world.stop(node)
+    # As if only the holds and most files had arrived.
+    ben.blobs()[lost].unlink()
+    for document in (ben.data / "documents").rglob("*.pb"):
+        if folder_id.encode() in document.read_bytes():
+            document.unlink()
+    with contextlib.closing(sqlite3.connect(ben.data / "library.db")) as database, database:
+        database.execute("DELETE FROM documents WHERE instr(state, ?)", [folder_id.encode()])
+    world.start(ben)
+    ana.disk.die()
+    world.replace_data(ana, as_successor=True)
+    assert folder_id not in str(command(ben, "folder", "list"))
+
+    with pytest.raises(Refused, match="no library folder"):
+        command(ben, "folder", "remove", "a" * len(folder_id), "--forget")
+    wait_for_none(lambda: not command(ben, "folder", "remove", folder_id, "--forget", "--dry-run"), "it is found")
+    assert trash(ben) == []
+    assert "--songs" not in said(ben, "folder", "remove", folder_id, "--forget")
+    wait_for_none(lambda: control(ben, "health")["lost_files"]["count"], "no file counts as lost")
+    restored = world.restored(ben, "trash", "restore", "--folder", folder_id)
+    assert sorted(restored.values()) == sorted(files.values())

@@ -361,15 +361,17 @@ void check_held_files(const NodeFacts& facts, Check& check) {
   const core::LibraryHealth& health = *facts.health;
   if (health.lost_files.count > 0) {
     Finding& lost = check.error(
-        core::message("held_files_lost",
-                      "Alternates and files of library folders of which no node has a copy: {}. "
-                      "“kadenza health” lists "
-                      "them. If you still have their disk, mount it and restart its node. Otherwise "
-                      "run “kadenza folder "
-                      "restore --other-rips”, “kadenza folder add PATH --id ID” and “kadenza folder prune”, "
-                      "or for an alternate "
-                      "“kadenza song alternate ID HASH --remove”.",
-                      health.lost_files.count),
+        core::message(
+            "held_files_lost",
+            "Alternates and files of library folders of which no node has a copy: {}. "
+            "“kadenza health” lists "
+            "them. If you still have their disk, mount it and restart its node. Otherwise "
+            "run “kadenza folder "
+            "restore --other-rips”, “kadenza folder add PATH --id ID” and “kadenza folder prune”, "
+            "or for an alternate "
+            "“kadenza song alternate ID HASH --remove”. If “kadenza folder list” lacks their "
+            "folder, its node died before listing it; “kadenza folder remove ID --forget” gives it up.",
+            health.lost_files.count),
         {ProblemKind::kFilesLost, "files"});
     mark_as_lost(lost, health.lost_files.count, true);
     if (facts.lost_files_are_foreign) leave_to_folders_node(lost, health.lost_files.count);

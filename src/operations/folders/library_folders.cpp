@@ -622,7 +622,10 @@ LibraryFolders::Answer LibraryFolders::remove(boost::json::object params) {
   KADENZA_CO_TRY(const auto removed, co_await service_->remove(folder_param(params), forget));
   monitor_.forget(removed.id);
   auto answer = listed_json(removed);
-  answer["node_left"] = service_->restores().membership_of(removed) == folders::Reader::kRemoved;
+  // This leads to --songs, which needs a file list.
+  const bool was_listed = removed.root != removed.id;
+  answer["node_left"] =
+      was_listed && service_->restores().membership_of(removed) == folders::Reader::kRemoved;
   if (forget) {
     const auto left = co_await service_->find(removed.id, true);
     if (left) answer["returned_to"] = left->listed.node;
@@ -684,7 +687,9 @@ LibraryFolders::Answer LibraryFolders::preview(boost::json::object params) {
   params["dry_run"] = true;
   if (command == "prune") co_return co_await prune(std::move(params));
   if (command == "accept") co_return co_await accept(std::move(params));
-  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
+  const auto selector = folder_param(params);
+  auto finding = command == "forget" ? service_->find_to_forget(selector) : service_->find(selector, false);
+  KADENZA_CO_TRY(const auto found, co_await std::move(finding));
   if (command != "forget") KADENZA_CO_TRY_VOID(service_->select(found.listed.id));
   auto planning = command == "forget"          ? service_->preview_forgetting(found.listed.id)
                   : command == "drop_old_tags" ? found.local->old_tags().preview()

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "core/blocking.hpp"
+#include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/sha256.hpp"
 #include "core/shell_word.hpp"
@@ -627,12 +628,32 @@ Task<Result<FoundFolder>> FolderService::find_past(std::string selector, bool re
   co_return found;
 }
 
+Task<Result<FoundFolder>> FolderService::find_to_forget(std::string selector) {
+  auto found = co_await find(selector, true);
+  if (found || found.error().code != Errc::kNotFound || selector.empty()) co_return found;
+  const auto members = context_.members();
+  std::optional<ListedFolder> held;
+  library::HoldVisitor note = [&](const library::FileSong&, const core::Song& row) {
+    if (!core::is_active_hold(row)) return;
+    if (!held) held = ListedFolder{.id = selector, .node = "?", .root = selector, .owner = row.owner};
+    if (!row.source || !members.contains(*row.source)) return;
+    held->node_id = row.source;
+    held->node = members.at(*row.source);
+  };
+  KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.visit_holds(selector, std::move(note)));
+  if (!held) co_return found;
+  const FoundFolder unlisted{*held, nullptr, std::make_shared<SharedFileList>(context_, selector)};
+  KADENZA_CO_TRY_VOID(co_await unlisted.list->load());
+  co_return unlisted;
+}
+
 Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forget) {
   if (forget) KADENZA_CO_TRY_VOID(co_await restores_->await_inheritance());
   KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
   if (selector.empty()) co_return unknown_folder(selector);
   if (forget) KADENZA_CO_TRY_VOID(context_.check_writable());
-  KADENZA_CO_TRY(auto found, co_await find(selector, true));
+  auto finding = forget ? find_to_forget(selector) : find(selector, true);
+  KADENZA_CO_TRY(auto found, co_await std::move(finding));
   if (!found.local && !forget && !Owners(context_).allows(library::FolderAction::kForget, found.listed)) {
     co_return core::fail(
         Errc::kNotFound,
@@ -747,7 +768,7 @@ Task<Result<void>> FolderService::forget_folder(FoundFolder found) {
 }
 
 Task<Result<core::LossPreview>> FolderService::preview_forgetting(std::string selector) {
-  KADENZA_CO_TRY(const auto found, co_await find(selector, true));
+  KADENZA_CO_TRY(const auto found, co_await find_to_forget(selector));
   const FileOwners owners(context_, *found.list);
   GivenUp given_up;
   given_up.on_disk = found.local && !found.local->progress().problem;

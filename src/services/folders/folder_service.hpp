@@ -79,6 +79,9 @@ class FolderService {
   core::Task<core::Result<FoundFolder>> find(std::string selector, bool reload);
   /// The same, or else a forgotten folder that a journal knows, preferring this node's latest.
   core::Task<core::Result<FoundFolder>> find_past(std::string selector, bool reload);
+  /// As find(), or else a folder of which only holds are known, because its node died before listing it.
+  /// Its id then stands for its path.
+  core::Task<core::Result<FoundFolder>> find_to_forget(std::string selector);
 
   /// Starts to read a folder, or changes the options of one. Its scan has been requested.
   core::Task<core::Result<std::shared_ptr<Folder>>> add(AddRequest request);

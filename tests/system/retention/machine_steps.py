@@ -72,6 +72,7 @@ def machine_is_replaced(run, random):
     if not copy and node.disk.id not in node.cli("folder", "list", "--data", node.data).stdout:
         run.note("  no other node had learnt of the folder")
         node.disk.root.mkdir()
+        run.unlisted_folders.append(node.disk.id)
         node.disk.id = None
         return run.catch_up(first=node)
     restore = ("folder", "restore", node.disk.id, "--yes", "--data", node.data)

@@ -33,6 +33,7 @@ class Run:
         self.world, self.model = world, Model()
         self.log, self.began = [], time.monotonic()
         self.model.has_holds = not self.old_nodes() or world.has_holds()
+        self.unlisted_folders = []  # their nodes died before another learnt of them
         self.covered = set()  # until there are holds: the hashes that an upgraded node has stored
         # The folders that do not leave originals in the trash, where 0.6.0 put them.
         self.upgraded = {node.name for node in world.others(*self.old_nodes())}

@@ -537,8 +537,19 @@ def release_everything(run, random):
             removed.update((song, file.hash) for file in files)
         return left
 
+    def forget_unlisted(folder):
+        """Some of its holds may have arrived."""
+        run.note(f"{node.name} forgets the unlisted folder {folder}")
+        try:
+            control(node, "folder.remove", folder=folder, forget=True)
+        except Refused as refusal:
+            if "no library folder" not in str(refusal):
+                raise
+
     for source in (source for source in run.world.nodes if source.disk.id):
         wait_for_none(lambda: forget_folder(run, source), "the folder is forgotten")
+    for folder in run.unlisted_folders:
+        wait_for_none(lambda: forget_unlisted(folder), "the unlisted folder is forgotten")
     wait_for_none(remove_the_rest, "the library is empty")
     run.model.release_all()
 
