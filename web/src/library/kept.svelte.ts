@@ -167,7 +167,7 @@ class Kept {
     if (!stored) return 0;
     const rows: StoredPlaylist['entries'] = [...entries, ...stored.entries];
     // A download that has not taken its song's new audio may be the last good copy.
-    const isBehind = (song: Song) => (song.generation ?? 0) > (this.get(song.id)?.song.generation ?? 0) && this.#lacksAudio(song);
+    const isBehind = (song: Song) => this.isOutdated(song) && this.#lacksAudio(song);
     const songs = rows.filter(({ song, absent }) => absent || song.removed || song.missing || isBehind(song)).map(({ song }) => song);
     await this.releasePlaylist(id, songs);
     return new Set(songs.map((song) => song.id).filter((one) => this.has(one))).size;
