@@ -372,6 +372,8 @@ export const messages = {
   'kept.keep': 'Download',
   'kept.keep.about': 'To listen offline in Kadenza',
   'kept.drop': 'Remove download',
+  'kept.drop_anyway': 'Remove anyway',
+  'kept.unchecked': 'Kadenza cannot check right now whether a server still has this music. If none does, you cannot download it again.',
   'kept.last_copies': {
     one: '{n} song stays in Downloads, because this may be its last good copy.',
     other: '{n} songs stay in Downloads, because these may be their last good copies.',

@@ -369,6 +369,8 @@ export const messages: Messages = {
   'kept.keep': 'Descargar',
   'kept.keep.about': 'Para escuchar sin conexión en Kadenza',
   'kept.drop': 'Eliminar descarga',
+  'kept.drop_anyway': 'Eliminar de todos modos',
+  'kept.unchecked': 'Ahora mismo Kadenza no puede comprobar si algún servidor conserva esta música. Si ninguno la tiene, no podrás volver a descargarla.',
   'kept.last_copies': {
     one: '{n} canción sigue en Descargas porque puede ser su última copia en buen estado.',
     other: '{n} canciones siguen en Descargas porque pueden ser sus últimas copias en buen estado.',

@@ -10,7 +10,7 @@ import {
   probeAudio,
   problemOf,
 } from '../api/client';
-import type { DerivedFacts, Lyrics, Song } from '../api/types';
+import type { DerivedFacts, Holders, Lyrics, Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { link } from '../player/quality/link';
@@ -90,12 +90,22 @@ export function audioState(id: string, signal?: AbortSignal): Promise<'intact' |
   );
 }
 
-/** Whether a node can read the song's file. Rejects if none responds. */
+/** Whether a node stores the song's file and can read it. A cached copy does not count. Rejects if no node responds. */
 export async function isServed(id: string): Promise<boolean> {
+  const signal = AbortSignal.timeout(probeTimeoutMs);
+  try {
+    // The node reads a byte from each other holder, but takes its own copy on trust.
+    const { holders } = await getFromNode<Holders>(`/songs/${id}/holders`, signal);
+    if (holders.some(({ self }) => !self)) return true;
+  } catch (error) {
+    if (!(error instanceof ApiError && error.status === 404)) throw error;
+    // A standalone node responds with another 404.
+    if (error.problem.message_id === 'song_replica_unavailable') return false;
+  }
   const response = await fetch(downloadUrl(await middleware.liveNode(), audioPath(id, null)), {
     headers: { Range: 'bytes=0-0' },
     cache: 'no-store',
-    signal: AbortSignal.timeout(probeTimeoutMs),
+    signal,
   });
   return response.ok && (await response.blob()).size > 0;
 }

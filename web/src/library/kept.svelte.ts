@@ -161,16 +161,13 @@ class Kept {
     return this.releasePlaylist(id, downloadedPlaylists.get(id)?.entries.map(({ song }) => song));
   }
 
-  /** Removes a playlist's download, except the songs that could not be downloaded again. Resolves to their number. */
-  async removePlaylist({ id, entries }: Playlist): Promise<number> {
-    const stored = downloadedPlaylists.get(id);
-    if (!stored) return 0;
-    const rows: StoredPlaylist['entries'] = [...entries, ...stored.entries];
+  /** The downloads of a playlist that its page or its stored version shows to be last copies. Needs no node. */
+  knownLastCopies({ id, entries }: Playlist): Song[] {
+    const rows: StoredPlaylist['entries'] = [...entries, ...(downloadedPlaylists.get(id)?.entries ?? [])];
     // A download that has not taken its song's new audio may be the last good copy.
     const isBehind = (song: Song) => this.isOutdated(song) && this.#lacksAudio(song);
-    const songs = rows.filter(({ song, absent }) => absent || song.removed || song.missing || isBehind(song)).map(({ song }) => song);
-    await this.releasePlaylist(id, songs);
-    return new Set(songs.map((song) => song.id).filter((one) => this.has(one))).size;
+    const last = rows.filter(({ song, absent }) => absent || song.removed || song.missing || isBehind(song));
+    return last.map(({ song }) => song).filter((song) => this.isPlaylistOnly(song.id));
   }
 
   /** Finished downloads of the `spared` songs stay, as if the listener had chosen each. */

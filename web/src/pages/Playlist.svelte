@@ -14,6 +14,7 @@
   import { connection } from '../library/connection.svelte';
   import DownloadStatus from '../library/DownloadStatus.svelte';
   import { kept } from '../library/kept.svelte';
+  import { removeDeletedPlaylist } from '../library/removal.svelte';
   import { saveFile } from '../library/save_file';
   import { nameOf } from '../people/names.svelte';
   import { player } from '../player/player.svelte';
@@ -142,9 +143,9 @@
   }
   function deleteIt(name: string) {
     confirmAction(t('action.delete_named', { name }), t('playlist.delete.why'), t('action.delete'), async () => {
-      const [playlistId, deleted, downloaded] = [id, playlist!, downloadedPlaylists.has(id)];
+      const [playlistId, downloaded] = [id, downloadedPlaylists.has(id)];
       await api.deletePlaylist(playlistId);
-      await kept.removePlaylist(deleted);
+      await removeDeletedPlaylist(playlistId);
       toast(t('playlist.deleted', { name }), {
         label: t('action.undo'),
         run: () => undoDeletion(playlistId, downloaded),

@@ -11,6 +11,9 @@ const handoffMs = 60_000;
 /** Since when a playlist has been unknown with all nodes online. */
 const deniedSince = new Map<string, number>();
 const lookupMax = 1_000;
+const lookupTimeoutMs = 20_000;
+/** Leaves two of a browser's six connections to the playing song and the page. */
+const concurrentProbes = 4;
 
 export const isPastGrace = ({ missingSince = Date.now() }) => Date.now() - missingSince > graceMs;
 
@@ -27,7 +30,8 @@ export async function inLibrary(songs: Song[]): Promise<Map<string, Song>> {
   const present = new Map<string, Song>();
   for (let at = 0; at < songs.length; at += lookupMax) {
     const ids = songs.slice(at, at + lookupMax).map(({ id }) => id);
-    const { items } = await request<{ items: Song[] }>('POST', '/songs/lookup', { songs: ids });
+    const signal = AbortSignal.timeout(lookupTimeoutMs);
+    const { items } = await request<{ items: Song[] }>('POST', '/songs/lookup', { songs: ids }, signal);
     for (const song of items) if (!song.missing) present.set(song.id, song);
   }
   return present;
@@ -43,9 +47,13 @@ export async function lastCopies(songs: Song[]): Promise<Song[]> {
     if (!song || !(await isServed(id))) return false;
     return song.audio_hash === kept.get(id)?.song.audio_hash || (await audioState(id)) === 'intact';
   }
-  const last: Song[] = [];
-  for (const song of downloaded) if (!(await isReplaceable(song.id))) last.push(song);
-  return last;
+  const queue = new Set(downloaded.map(({ id }) => id)).values();
+  const replaceable = new Set<string>();
+  async function probe(): Promise<void> {
+    for (const id of queue) if (await isReplaceable(id)) replaceable.add(id);
+  }
+  await Promise.all(Array.from({ length: concurrentProbes }, probe));
+  return downloaded.filter(({ id }) => !replaceable.has(id));
 }
 
 /** Call each time that a node does not know the playlist. */

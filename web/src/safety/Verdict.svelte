@@ -71,9 +71,4 @@
     opacity: 0.6;
     animation: spin 1.2s linear infinite;
   }
-  @keyframes spin {
-    to {
-      rotate: 1turn;
-    }
-  }
 </style>

@@ -73,11 +73,6 @@
   .play :global(.spin) {
     animation: spin 1s linear infinite;
   }
-  @keyframes spin {
-    to {
-      rotate: 1turn;
-    }
-  }
   .large {
     justify-content: center;
     gap: 12px;

@@ -4,13 +4,14 @@
   import Check from '@lucide/svelte/icons/circle-check-big';
   import Down from '@lucide/svelte/icons/circle-arrow-down';
   import Stop from '@lucide/svelte/icons/circle-stop';
+  import LoaderCircle from '@lucide/svelte/icons/loader-circle';
   import type { Playlist } from '../api/personal';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { kept } from '../library/kept.svelte';
+  import { checking, removePlaylist, removeSongs } from '../library/removal.svelte';
   import { downloadedPlaylists } from '../playlists/downloaded.svelte';
   import ExplainedItem from './ExplainedItem.svelte';
-  import { toast } from './toasts.svelte';
 
   interface Props {
     songs: Song[];
@@ -34,17 +35,15 @@
   );
   const label = $derived(t(pending.length > 0 ? 'kept.cancel' : done ? 'kept.drop' : 'kept.keep'));
   const about = $derived(pending.length > 0 || done ? undefined : t('kept.keep.about'));
-  const Icon = $derived(pending.length > 0 ? Stop : done ? Check : Down);
+  const busy = $derived(playlist ? checking.has(playlist.id) : done && songs.every(({ id }) => checking.has(id)));
+  const Icon = $derived(busy ? LoaderCircle : pending.length > 0 ? Stop : done ? Check : Down);
 
-  async function remove(downloaded: Playlist) {
-    const n = await kept.removePlaylist(downloaded);
-    if (n > 0) toast(t('kept.last_copies', { n }));
-  }
   function toggle() {
+    if (busy) return;
     if (pending.length === 0 && !done) return playlist ? kept.keepPlaylist(playlist) : kept.keep(songs);
-    if (playlist) return done ? remove(playlist) : kept.cancelPlaylist(playlist.id);
-    const ids = (done ? songs : pending).map(({ id }) => id);
-    return item ? kept.drop(ids) : kept.release(ids);
+    if (playlist) return done ? removePlaylist(playlist) : kept.cancelPlaylist(playlist.id);
+    const remove = (item ? kept.drop : kept.release).bind(kept);
+    return done ? removeSongs(songs, remove) : remove(pending.map(({ id }) => id));
   }
 </script>
 
@@ -55,9 +54,16 @@
     class={['icon', { on: done }]}
     disabled={songs.length === 0 && !isEmptied}
     aria-label={label}
+    aria-busy={busy}
     title={about ? `${label}: ${about}` : label}
     onclick={toggle}
   >
     <Icon size={22} />
   </button>
 {/if}
+
+<style>
+  [aria-busy='true'] :global(svg) {
+    animation: spin 1s linear infinite;
+  }
+</style>

@@ -406,6 +406,7 @@ it('plays, browses and searches downloads while the node is down, and removes an
   await friend.getByRole('button', { name: `Play ${titles[2]}` }).click();
   await playsFor(friend, 0.5);
   await button(friend, 'Remove download').click();
+  await button(friend, 'Remove anyway').click();
   await button(friend, 'Download').waitFor();
   await expect
     .poll(() => friend.locator('.row button.title').allInnerTexts())

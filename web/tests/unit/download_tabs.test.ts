@@ -21,6 +21,8 @@ let online: boolean[];
 let laptops: boolean[];
 let songResponse: () => Response;
 let channels: FakeChannel[];
+/** Confirms the open dialog. */
+let confirm: (() => Promise<unknown>) | undefined;
 
 /** Delivers nothing unless a test calls it, like a tab that the browser has frozen. */
 class FakeChannel {
@@ -57,14 +59,18 @@ vi.mock('../../src/library/download', () => ({
   downloadAudio: ({ id }: Song) => transfer().then(() => void audio.add(id)),
   downloadDetails: () => details(),
 }));
+vi.mock('../../src/ui/dialogs.svelte', () => ({
+  confirmAction: (_title: string, _text: string, _action: string, run: typeof confirm) => (confirm = run),
+}));
 vi.setConfig({ testTimeout: 120_000 });
 
 async function openTab() {
   vi.resetModules();
   const { kept } = await import('../../src/library/kept.svelte');
   const { syncDownloads } = await import('../../src/library/download_sync.svelte');
+  const removal = await import('../../src/library/removal.svelte');
   await kept.start();
-  return { kept, syncDownloads, idle: () => vi.waitUntil(() => !kept.running, 60_000) };
+  return { kept, syncDownloads, ...removal, idle: () => vi.waitUntil(() => !kept.running, 60_000) };
 }
 const playlist = (id: string, ...songs: string[]) =>
   ({ id, song_count: songs.length, entries: songs.map((one) => ({ id: one, song: song(one) })) }) as Playlist;
@@ -73,7 +79,7 @@ beforeEach(() => {
   for (const store of [records, audio, settings]) store.clear();
   transfer = async () => {};
   details = async () => true;
-  deletion = undefined;
+  [deletion, confirm] = [undefined, undefined];
   decoded = 'intact';
   vi.stubGlobal('navigator', {});
   [online, laptops, channels] = [[true, true, true], [false], []];
@@ -469,20 +475,20 @@ it('keeps the last copy of a song whose playlist no node knows any more', async 
 });
 
 it('keeps a last copy whose greyed row somebody takes out of the playlist', async () => {
-  const { kept, idle } = await openTab();
+  const { kept, removePlaylist, idle } = await openTab();
   await kept.keepPlaylist({ ...playlist('trip', 'gone'), changed: now }).then(idle);
   const entries = [{ id: 'gone', song: { ...song('gone'), removed: now } }];
   await kept.followPlaylist({ ...playlist('trip'), entries, changed: now });
   await kept.followPlaylist({ ...playlist('trip'), changed: later });
   expect([...audio]).toEqual(['gone']);
-  await kept.removePlaylist(playlist('trip'));
+  await removePlaylist(playlist('trip'));
   expect([...audio]).toEqual(['gone']);
   await kept.release(['gone']);
   expect([...audio]).toEqual([]);
 });
 
 it("keeps only the last copies when a playlist's download is removed without a network", async () => {
-  const { kept, idle } = await openTab();
+  const { kept, removePlaylist, idle } = await openTab();
   await kept.keepPlaylist({ ...playlist('trip', 'a', 'lost', 'new'), smart: true }).then(idle);
   await kept.followPlaylist({
     ...playlist('trip', 'a'),
@@ -493,7 +499,9 @@ it("keeps only the last copies when a playlist's download is removed without a n
     smart: true,
   });
   vi.stubGlobal('fetch', () => Promise.reject(new Error('the network is gone')));
-  expect(await kept.removePlaylist(playlist('trip', 'a'))).toBe(2);
+  await removePlaylist(playlist('trip', 'a'));
+  expect([...audio]).toEqual(['a', 'lost', 'new']);
+  await confirm!();
   expect([[...audio], settings.get('playlists')]).toEqual([['lost', 'new'], []]);
 });
 
@@ -558,7 +566,7 @@ it.each(['emptied', 'deleted'])(
 );
 
 it("keeps last copies when a playlist's download is removed while a node is offline", async () => {
-  const { kept, idle } = await openTab();
+  const { kept, removePlaylist, idle } = await openTab();
   await kept.keepPlaylist({ ...playlist('trip', 'a', 'b', 'gone', 'rotten'), smart: true }).then(idle);
   [online, decoded] = [[true, false], 'damaged'];
   const listed = {
@@ -567,6 +575,50 @@ it("keeps last copies when a playlist's download is removed while a node is offl
     smart: true,
   };
   await kept.followPlaylist(listed).then(idle);
-  expect(await kept.removePlaylist(listed)).toBe(2);
+  await removePlaylist(listed);
   expect([...audio]).toEqual(['gone', 'rotten']);
+});
+
+it("keeps last copies when a playlist's download is removed before it has followed the playlist", async () => {
+  const { kept, removePlaylist, idle } = await openTab();
+  await kept.keepPlaylist({ ...playlist('trip', 'a', 'gone', 'unreadable'), smart: true }).then(idle);
+  const emptied = { ...playlist('trip'), smart: true };
+  await Promise.all([removePlaylist(emptied), kept.followPlaylist(emptied)]);
+  expect([[...audio], settings.get('playlists')]).toEqual([['gone', 'unreadable'], []]);
+});
+
+it('keeps a last copy when both of its playlists are removed at once', async () => {
+  const { kept, removePlaylist, idle } = await openTab();
+  const both = [playlist('trip', 'a', 'gone'), playlist('gym', 'b', 'gone')];
+  for (const one of both) await kept.keepPlaylist(one).then(idle);
+  await Promise.all(both.map(removePlaylist));
+  expect([[...audio], settings.get('playlists')]).toEqual([['gone'], []]);
+});
+
+it('keeps what another tab downloads while a removal waits for the node', async () => {
+  const slow = await openTab();
+  await slow.kept.keepPlaylist(playlist('trip', 'a', 'b')).then(slow.idle);
+  const fast = await openTab();
+  const respond = fetch;
+  vi.stubGlobal('fetch', async (url: string) => {
+    if (url.endsWith('/lookup')) await fast.kept.keepPlaylist(playlist('gym', 'b')).then(fast.idle);
+    return respond(url);
+  });
+  await slow.removePlaylist(playlist('trip', 'a', 'b'));
+  expect([...audio]).toEqual(['b']);
+});
+
+it("removes a deleted playlist's download later if its songs cannot be checked at once", async () => {
+  const { kept, removeDeletedPlaylist, syncDownloads, idle } = await openTab();
+  await kept.keepPlaylist(playlist('trip', 'a', 'gone')).then(idle);
+  const respond = fetch;
+  vi.stubGlobal('fetch', () => Promise.reject(new Error('the network is gone')));
+  await removeDeletedPlaylist('trip');
+  expect([...audio]).toEqual(['a', 'gone']);
+  vi.stubGlobal('fetch', respond);
+  served = undefined;
+  await syncDownloads();
+  afterDays(1);
+  await syncDownloads();
+  expect([...audio]).toEqual(['gone']);
 });
