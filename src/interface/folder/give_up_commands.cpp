@@ -296,12 +296,13 @@ ExitCode run_drop_old_tags(const CommandLine& line, const FolderOptions& options
                          {{"folder", folder_selector(options.folder)}, {"cancel", options.keep_old_tags}});
   if (answer && planned && planned->is_object()) answer->as_object()["preview"] = preview_in(*planned);
   return show_folder_answer(line, console, answer, [&](const boost::json::value&) {
-    console.out << (options.keep_old_tags
-                        ? tr("The remaining old versions stay in the trash for their 30 days.")
-                        : tr("Each old version is deleted once its new one is verified. That includes "
-                             "further retags, until none has come for a minute. See “kadenza folder status”, "
-                             "or stop it with --cancel."))
-                << '\n';
+    console.out
+        << (options.keep_old_tags
+                ? tr("The remaining old versions stay in the trash for their 30 days.")
+                : tr("Each old version is deleted once its new one is verified. That includes "
+                     "further retags, until none has come for one to ten minutes. See “kadenza folder "
+                     "status”, or stop it with --cancel."))
+        << '\n';
   });
 }
 
