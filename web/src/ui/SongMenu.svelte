@@ -19,11 +19,11 @@
   import { bytes } from '../format';
   import { t } from '../i18n/index.svelte';
   import { creditsOf } from '../library/offline';
-  import { saveFile } from '../library/save_file';
   import Favorite from '../personal/Favorite.svelte';
   import { startRadio } from '../personal/radio';
   import Rating from '../personal/Rating.svelte';
   import { player } from '../player/player.svelte';
+  import { attempt } from './attempt';
   import { openDialog } from './dialogs.svelte';
   import DownloadButton from './DownloadButton.svelte';
   import ExplainedItem from './ExplainedItem.svelte';
@@ -34,6 +34,7 @@
 
   const hasFolders = hasBrowsableFolders();
   const queue = (where: 'next' | 'last') => player.add([song], where, song.title);
+  const save = (one: Song) => attempt(async () => (await import('../library/save_song')).saveSong(one));
 </script>
 
 <Menu label={t('song.more', { title: song.title })} {context}>
@@ -60,7 +61,7 @@
   <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item: { type: 'song', id: song.id }, name: song.title })}>
     <Share size={18} /> {t('share.action')}</button>
   <DownloadButton songs={[song]} item />
-  <ExplainedItem icon={FileMusic} label={t('song.download')} onclick={() => saveFile(`/songs/${song.id}/audio`)}
+  <ExplainedItem icon={FileMusic} label={t('song.download')} onclick={() => save(song)}
     about={t('song.download.about', { file: `${song.format.toUpperCase()}, ${bytes(song.size)}` })} />
   <EditItems item={song} />
 </Menu>

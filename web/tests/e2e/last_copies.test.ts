@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // "Remove download" asks the nodes first, so a page that is out of date deletes no last copy.
+import { readFileSync } from 'node:fs';
+
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 
@@ -7,6 +9,7 @@ import type { Playlist } from '../../src/api/personal';
 import type { Holders, Song } from '../../src/api/types';
 import { downloadedIds, launch, signIn, visitor } from './browser';
 import { Cluster } from './cluster';
+import { encode } from './encode';
 import { tone, until, type KadenzaNode } from './node';
 import { answerPings } from './pings';
 
@@ -31,10 +34,11 @@ const pressInToast = (label: string) =>
   }, label);
 
 let hertz = 200;
-async function addAlbum(album: string): Promise<Song[]> {
+const newTone = () => tone((hertz += 20), 1);
+async function addAlbum(album: string, files = [newTone(), newTone()]): Promise<Song[]> {
   const songs: Song[] = [];
-  for (const title of ['First', 'Second'])
-    songs.push((await friend.upload(tone((hertz += 20), 1), { title, artist: album, album })) as Song);
+  for (const [at, title] of ['First', 'Second'].entries())
+    songs.push((await friend.upload(files[at], { title, artist: album, album, track: `${at + 1}` })) as Song);
   await until('the listener’s node lists the album', () =>
     own.api<{ songs: Song[] }>(`/albums/${songs[0].album_id}`).then(
       (found) => found.songs.length === songs.length,
@@ -105,6 +109,34 @@ it('asks before it removes downloads that it cannot check', async () => {
   await button('Remove download').click();
   await button('Remove anyway').click();
   await expect.poll(() => downloadedIds(page)).toEqual([]);
+});
+
+it('saves last copies as files and in a ZIP archive, also one that was converted', async () => {
+  // Chromium does not play AIFF, so that one is downloaded as FLAC.
+  const original = newTone();
+  const songs = await addAlbum('Willow', [original, encode(newTone(), 'aiff')]);
+  const body = JSON.stringify({ name: 'Trees', songs: songs.map(({ id }) => id) });
+  const { id } = await own.api<Playlist>('/playlists', { method: 'POST', body });
+  await download(`/playlist/${id}`);
+  for (const song of songs) await removeFromLibrary(song);
+  async function save(subject: string, item: string): Promise<[name: string, content: Buffer]> {
+    await button(`More options for ${subject}`).click();
+    const [saved] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('menuitem', { name: item }).click(),
+    ]);
+    return [saved.suggestedFilename(), readFileSync(await saved.path())];
+  }
+
+  await page.reload();
+  await expect.poll(() => page.locator('main .row').getByText('Removed').count()).toBe(2);
+  const [, zip] = await save('Trees', 'Save as ZIP');
+  await page.goto(`${own.url}/kept`);
+  expect(await save('First', 'Save file')).toEqual(['Willow - First.wav', original]);
+  const [name, converted] = await save('Second', 'Save file');
+  expect([name, converted.toString('latin1', 0, 4)]).toEqual(['Willow - Second.flac', 'fLaC']);
+  for (const part of ['Trees/01 First.wav', original, 'Trees/02 Second.flac', converted])
+    expect(zip.includes(part)).toBe(true);
 });
 
 // Last, because it stops the friend's node.

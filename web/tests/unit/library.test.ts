@@ -3,10 +3,10 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import type { AlbumDetail, SearchResults } from '../../src/api/types';
 import { changesOf, formOf, songFields } from '../../src/edit/fields';
+import { fileNames } from '../../src/library/file_names';
 import { offlineAnswer } from '../../src/library/offline';
 import { transfer } from '../../src/library/transfer';
 import { movementFirst, movements } from '../../src/library/works';
-import { fileNames } from '../../src/library/zip';
 import { PlayCounter, recordPlay, sendPlays } from '../../src/personal/plays';
 import { itunesLength } from '../../src/player/gapless/padding';
 import { transcodingFor } from '../../src/player/transcoding';
@@ -193,6 +193,13 @@ it('gives the files of an archive safe and distinct names', () => {
     song('c', { disc: 2, format: 'alac', content_type: 'audio/mp4' }),
   ];
   expect(fileNames(songs, true)).toEqual(['1-01 _A_B_.mp3', '1-01 _A_B_ (2).mp3', '2-01 c.m4a']);
+});
+
+it.each([
+  ['adts', 'audio/aac', 'aac'],
+  ['oggflac', 'audio/ogg', 'oga'],
+] as const)('gives a saved %s file the extension that other apps know', (format, content_type, extension) => {
+  expect(fileNames([song('a', { format, content_type })], false)).toEqual([`01 a.${extension}`]);
 });
 
 it('plans disc and artwork folders together with their album', () => {
