@@ -9,7 +9,7 @@
   import type { AlbumDetail, AlbumVersion, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { syncDownloads } from '../library/download_sync.svelte';
-  import { kept } from '../library/kept.svelte';
+  import { prepareRemoval } from '../library/removal.svelte';
   import { player } from '../player/player.svelte';
   import { current, go, reloadPage } from '../router.svelte';
   import { session } from '../session.svelte';
@@ -50,12 +50,13 @@
     const only = name === title ? '' : t('versions.only', { name });
     const text = `${only} ${t('removed.about')} ${t('removed.playlists')}`;
     confirmAction(t('removed.confirm', { title }), text, t('action.remove'), async () => {
+      const deleteDownloads = await prepareRemoval(songsOf(target));
       await remove(subject, id);
       for (const { key, song } of [...player.queue.entries].reverse()) if (ids.includes(song.id)) player.remove(key);
       // Downloaded playlists learn of the removal first, so that they fetch a restored song again.
       void syncDownloads();
       // Undo may fail, and the download may be the only reachable copy.
-      const deletion = setTimeout(() => void kept.drop(ids), shownWithActionMs);
+      const deletion = setTimeout(() => void deleteDownloads(), shownWithActionMs);
       toast(t('removed.done', { title }), {
         label: t('action.undo'),
         run() {

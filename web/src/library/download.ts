@@ -80,7 +80,10 @@ export async function downloadAudio(
 }
 
 /** What a node has found by decoding the song. That takes it a while after an upload or a scan. */
-export function audioState(id: string, signal?: AbortSignal): Promise<'intact' | 'damaged' | 'pending'> {
+export function audioState(
+  id: string,
+  signal = AbortSignal.timeout(probeTimeoutMs),
+): Promise<'intact' | 'damaged' | 'pending'> {
   return getFromNode<DerivedFacts>(`/songs/${id}/waveform`, signal).then(
     ({ damaged }) => (damaged ? 'damaged' : 'intact'),
     (error: unknown) => {

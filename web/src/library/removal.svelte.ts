@@ -13,14 +13,16 @@ import { kept } from './kept.svelte';
 /** Ids of the songs and playlists whose removal is waiting for the nodes. */
 export const checking = new SvelteSet<string>();
 
+type Remove = (ids: string[]) => Promise<void>;
+
 const idsOf = (songs: Song[]) => songs.map(({ id }) => id);
 
-/** Resolves to null if the nodes could not be asked. */
-async function findLastCopies(songs: Song[], subjects: string[]): Promise<Song[] | null> {
+/** Resolves to null if the nodes could not be asked. Other tabs may change the downloads before and meanwhile. */
+async function findLastCopies(songs: () => Song[], subjects: string[]): Promise<Song[] | null> {
   for (const id of subjects) checking.add(id);
   try {
-    const last = await (await import('../playlists/absence')).lastCopies(songs);
-    // Another tab may have downloaded a playlist meanwhile.
+    await kept.reload();
+    const last = await (await import('../playlists/absence')).lastCopies(songs());
     await kept.reload();
     return last;
   } catch {
@@ -34,18 +36,30 @@ function confirmUnchecked(remove: () => Promise<void>): void {
   confirmAction(t('kept.drop'), t('kept.unchecked'), t('kept.drop_anyway'), remove);
 }
 
-function reportSpared(songs: Song[], remove: (ids: string[]) => Promise<void>): void {
+function reportSpared(songs: Song[], remove: Remove): void {
   const ids = [...new Set(idsOf(songs))].filter((id) => kept.has(id));
   if (ids.length === 0) return;
   toast(t('kept.last_copies', { n: ids.length }), { label: t('kept.drop_anyway'), run: () => void remove(ids) });
 }
 
-/** `remove` is called with the ids that may go. */
-export async function removeSongs(songs: Song[], remove: (ids: string[]) => Promise<void>): Promise<void> {
-  const last = await findLastCopies(songs, idsOf(songs));
-  if (!last) return confirmUnchecked(() => remove(idsOf(songs)));
+async function removeExcept(songs: Song[], last: Song[], remove: Remove): Promise<void> {
   await remove(idsOf(songs.filter((song) => !last.includes(song))));
   reportSpared(last, remove);
+}
+
+export async function removeSongs(songs: Song[], remove: Remove): Promise<void> {
+  const last = await findLastCopies(() => songs, idsOf(songs));
+  if (last) await removeExcept(songs, last, remove);
+  else confirmUnchecked(() => remove(idsOf(songs)));
+}
+
+/**
+ * Call before the songs are removed from the library, since all of them look like last copies afterwards. Resolves to
+ * a function that deletes the downloads of those that a node could restore.
+ */
+export async function prepareRemoval(songs: Song[]): Promise<() => Promise<void>> {
+  const last = (await findLastCopies(() => songs, [])) ?? songs;
+  return () => removeExcept(songs, last, (ids) => kept.drop(ids));
 }
 
 /** Includes the songs that other playlists have too, because those may be removed during the check. */
@@ -60,14 +74,13 @@ async function releasePlaylist(id: string, spared: Song[]): Promise<void> {
 }
 
 export async function removePlaylist(playlist: Playlist): Promise<void> {
-  const last = await findLastCopies(downloadsOf(playlist.id), [playlist.id]);
+  const last = await findLastCopies(() => downloadsOf(playlist.id), [playlist.id]);
   if (last) await releasePlaylist(playlist.id, last);
   else confirmUnchecked(() => releasePlaylist(playlist.id, kept.knownLastCopies(playlist)));
 }
 
 /** If the check fails, the download stays until `syncDownloads` finds that the playlist is gone. */
 export async function removeDeletedPlaylist(id: string): Promise<void> {
-  if (!downloadedPlaylists.has(id)) return;
-  const last = await findLastCopies(downloadsOf(id), [id]);
+  const last = await findLastCopies(() => downloadsOf(id), [id]);
   if (last) await releasePlaylist(id, last);
 }

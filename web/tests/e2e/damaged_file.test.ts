@@ -12,6 +12,7 @@ import { hashOf } from '../../src/library/base32';
 import { downloadedIds, launch, signIn, visitor } from './browser';
 import { encode } from './encode';
 import { KadenzaNode, program, sha256, tone, until } from './node';
+import { answerPings } from './pings';
 
 it('replaces a download with new audio, but not with audio that is damaged', async () => {
   const [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
@@ -97,4 +98,31 @@ it('keeps the download of a song that leaves a playlist if the node has lost its
   await page.goto(`${node.url}/playlist/${id}`);
   await expect.poll(() => downloadedIds(page)).not.toContain(fine.id);
   expect(await downloadedIds(page)).toEqual([lost.id, stays.id].sort());
+});
+
+it('keeps the download of a lost song when its album is removed from the library', async () => {
+  const [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
+  onTestFinished(async () => {
+    await browser.close();
+    await node.destroy();
+  });
+  const lost = (await node.upload(tone(300, 1), { title: 'Lost', artist: 'Ana', album: 'Box' })) as Song;
+  await node.upload(tone(400, 1), { title: 'Fine', artist: 'Ana', album: 'Box' });
+  const { page } = await visitor(browser);
+  const button = (name: string) => page.getByRole('button', { name, exact: true });
+  await answerPings(page);
+  await signIn(page, node, `/album/${lost.album_id}`);
+  await button('Download').click();
+  await button('Remove download').waitFor();
+  await page.goto('about:blank');
+
+  await node.kill();
+  rmSync(globSync(join(node.data, 'blobs', '**', `${lost.audio_hash}*`))[0]);
+  await node.launch();
+  await page.goto(`${node.url}/album/${lost.album_id}`);
+  await button('More options for Box').click();
+  await page.getByRole('menuitem', { name: 'Remove from library' }).click();
+  await button('Remove').click();
+  await page.waitForFunction(() => document.body.innerText.includes('1 song stays in Downloads'));
+  expect(await downloadedIds(page)).toEqual([lost.id]);
 });

@@ -622,3 +622,15 @@ it("removes a deleted playlist's download later if its songs cannot be checked a
   await syncDownloads();
   expect([...audio]).toEqual(['gone']);
 });
+
+it.each(['removePlaylist', 'removeDeletedPlaylist'] as const)(
+  'checks the songs that another tab has added to the playlist: %s',
+  async (how) => {
+    const stale = await openTab();
+    await stale.kept.keepPlaylist(playlist('trip', 'a')).then(stale.idle);
+    const other = await openTab();
+    await other.kept.followPlaylist(playlist('trip', 'a', 'gone')).then(other.idle);
+    await (how === 'removePlaylist' ? stale[how](playlist('trip', 'a')) : stale[how]('trip'));
+    expect([...audio]).toEqual(['gone']);
+  },
+);
