@@ -7,6 +7,7 @@
 
 #include <boost/asio/strand.hpp>
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include "core/artist_picture.hpp"
 #include "core/attachments.hpp"
@@ -50,6 +51,12 @@ Result<void> check_inside(core::ByteRange range, std::uint64_t size) {
   return core::fail(Errc::kInvalidArgument,
                     fmt::format("the audio is {} bytes long; bytes {} to {} are out of range", size,
                                 range.offset, range.offset + range.length));
+}
+
+/// An open descriptor still reads a deleted file, which would then pass for a stored copy.
+bool is_linked(const blobs::DiskFile& file) {
+  struct stat status {};
+  return ::fstat(file.get(), &status) == 0 && status.st_nlink > 0;
 }
 
 }  // namespace
@@ -333,7 +340,8 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open
   scrub.note_playback(options.clock->now());
   if (auto record = cached_record(id); record && record->song.audio == audio.value_or(record->song.audio)) {
     if (auto blob = open_blobs.get(record->song.audio)) {
-      co_return stream(std::move(record), std::move(*blob), range);
+      if (is_linked(*blob)) co_return stream(std::move(record), std::move(*blob), range);
+      open_blobs.erase(record->song.audio);
     }
   }
   auto work = [this, id, audio, range]() -> Result<std::unique_ptr<core::AudioStream>> {

@@ -372,8 +372,20 @@ TEST_F(LocalSongStoreTest, NorOnceItsOperatorHasReplacedIt) {
   std::filesystem::copy_file(file, good);
   ASSERT_TRUE(await(store().read(record.song.id, {0, 1})));  // after which it is open
   flip(file, 70'000);
+  std::filesystem::rename(file, folder_.path() / "corrupt");
   std::filesystem::rename(good, file);
   EXPECT_EQ(failure(await(store().read(record.song.id, {70'000, 1}))), Errc::kCorrupted);
+  EXPECT_EQ(await(store().read(record.song.id, {0, early_.size()})), early_);
+}
+
+TEST_F(LocalSongStoreTest, NoReadFailsOnceTheOperatorHasOverwrittenACorruptFile) {
+  const auto record = record_of(early_, at_second(1));
+  ASSERT_TRUE(replicate(early_, record));
+  const auto file = file_of(early_.size()), good = folder_.path() / "good";
+  std::filesystem::copy_file(file, good);
+  ASSERT_TRUE(await(store().read(record.song.id, {0, 1})));
+  flip(file, 70'000);
+  std::filesystem::rename(good, file);
   EXPECT_EQ(await(store().read(record.song.id, {0, early_.size()})), early_);
 }
 
@@ -397,6 +409,19 @@ TEST_F(LocalSongStoreTest, ReadingWhatTheDiskLostTellsTheWatcher) {
   store().watch({.stored = {}, .rotten = [&](core::SongId) { ++rotten; }});
   flip(file_of(early_.size()), 10);
   EXPECT_EQ(failure(await(store().read(record.song.id, {0, 100}))), Errc::kCorrupted);
+  EXPECT_EQ(rotten, 1);
+  store().watch({});
+}
+
+TEST_F(LocalSongStoreTest, AFileThatWasDeletedAfterAReadIsNotServedFromItsOpenDescriptor) {
+  const auto record = record_of(early_, at_second(1));
+  ASSERT_TRUE(replicate(early_, record));
+  const auto read = [&] { return await(store().read(record.song.id, {0, 100})); };
+  ASSERT_TRUE(read());
+  std::atomic<int> rotten = 0;
+  store().watch({.stored = {}, .rotten = [&](core::SongId) { ++rotten; }});
+  std::filesystem::remove(file_of(early_.size()));
+  EXPECT_EQ(failure(read()), Errc::kNotFound);
   EXPECT_EQ(rotten, 1);
   store().watch({});
 }
