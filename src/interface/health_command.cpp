@@ -117,7 +117,8 @@ ExitCode run_health(const CommandLine& line, Console& console) {
                    tr("Lost songs. If you still have their disk, mount it and restart its node. If they were "
                       "retagged in a library folder, “kadenza folder restore PATH --other-rips” with their "
                       "album's directory may find an earlier version. Otherwise "
-                      "upload them again with “kadenza upload --verify FILE”, or remove them with "
+                      "upload them again with “kadenza upload --verify FILE”, give them another copy's audio "
+                      "with “kadenza song replace ID FILE”, or remove them with "
                       "“kadenza song remove ID”:"));
     print_song_set(console, health->at("unavailable"),
                    tr("Unavailable songs. The nodes marked ? or an offline library folder may have them:"));

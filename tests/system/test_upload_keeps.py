@@ -118,3 +118,14 @@ def test_an_uploaded_track_of_a_scanned_image_survives_the_prune(lone, tmp_path)
     folder(lone, "scan")
     folder(lone, "prune", "--all")
     assert sorted(collection.songs(lone)) == ["Other", "Shore"]
+
+
+def test_a_lost_song_comes_back_from_a_converted_copy_by_the_advised_command(lone, tmp_path):
+    song = lone.stored(collection.track(tmp_path / "1.flac", "Dawn", "Ana", "Tides"))
+    converted = tmp_path / "download.mp3"
+    converted.write_bytes(lone.get(f"/songs/{song['id']}/transcode?format=mp3").content)
+    damage_blobs(lone, "deleted")
+    said = lone.cli("upload", "--verify", "--title", "Dawn", "--artist", "Ana", "--album", "Tides", converted).stderr
+    assert "skipped" in said and "“kadenza song replace ID FILE”" in said
+    lone.cli_json("song", "replace", song["id"], converted)
+    assert lone.audio(song["id"]).content == converted.read_bytes()

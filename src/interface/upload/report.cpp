@@ -162,6 +162,11 @@ void UploadReport::print_advice() const {
     console_.err << tr("To apply the changed tags, run the command again with --update.") << '\n';
   if (upgradable_ > 0)
     console_.err << tr("To replace the lossy audio, run the command again with --update.") << '\n';
+  if (verifying && counts_[kOtherAudio] > upgradable_) {
+    console_.err << tr("If “kadenza health” lists a skipped song as lost, give it this audio with "
+                       "“kadenza song replace ID FILE”.")
+                 << '\n';
+  }
   if (counts_[kRemoved] > 0)
     console_.err << tr("To bring removed songs back, run the command again with --restore.") << '\n';
 }
