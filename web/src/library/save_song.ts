@@ -7,22 +7,26 @@ import { extensionOf, safe } from './file_names';
 import { kept } from './kept.svelte';
 import { saveBlob, saveFile } from './save_file';
 
-/** The song's download, unless a node has something better: the original of a converted one, or newer audio. */
-export async function downloadedFile(song: Song): Promise<{ audio: Blob; extension: string } | undefined> {
-  const download = kept.get(song.id);
-  if (!download) return undefined;
-  if (download.transcodedBytes || download.song.audio_hash !== song.audio_hash) {
-    const last = await lastCopies([song]).catch(() => [song]);
-    if (last.length === 0) return undefined;
-  }
-  const audio = await (await keptAudio(song.id))?.blob();
-  if (!audio) return undefined;
+/** The songs to save from their downloads. A node may have something better: an original, or newer audio. */
+export async function savedFromDownloads(songs: Song[]): Promise<Set<Song>> {
+  const isOriginal = ({ id, audio_hash }: Song) => {
+    const download = kept.get(id);
+    return download?.song.audio_hash === audio_hash && !download.transcodedBytes;
+  };
+  const others = songs.filter((song) => kept.has(song.id) && !isOriginal(song));
+  return new Set([...songs.filter(isOriginal), ...(await lastCopies(others).catch(() => others))]);
+}
+
+export async function downloadedFile({ id }: Song): Promise<{ audio: Blob; extension: string } | undefined> {
+  const download = kept.get(id);
+  const audio = await (await keptAudio(id))?.blob();
+  if (!download || !audio) return undefined;
   const converted = { content_type: audio.type, format: /\/(\w+)/.exec(audio.type)?.[1] ?? 'mp3' };
   return { audio, extension: extensionOf(download.transcodedBytes ? converted : download.song) };
 }
 
 export async function saveSong(song: Song): Promise<void> {
-  const downloaded = await downloadedFile(song);
+  const downloaded = (await savedFromDownloads([song])).has(song) && (await downloadedFile(song));
   if (!downloaded) return saveFile(`/songs/${song.id}/audio`);
   saveBlob(`${safe(song.artist)} - ${safe(song.title)}.${downloaded.extension}`, downloaded.audio);
 }

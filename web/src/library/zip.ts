@@ -10,7 +10,7 @@ import { Explained } from '../ui/attempt';
 import { toast } from '../ui/toasts.svelte';
 import { fileNames, safe } from './file_names';
 import { saveBlob } from './save_file';
-import { downloadedFile } from './save_song';
+import { downloadedFile, savedFromDownloads } from './save_song';
 import { transfer } from './transfer';
 
 /** The archive is assembled in the browser before it is saved. */
@@ -23,10 +23,11 @@ export async function saveZip(name: string, songs: Song[], asAlbum: boolean): Pr
   const controller = new AbortController();
   toast(t('zip.preparing', { size: bytes(size) }), { label: t('action.cancel'), run: () => controller.abort() });
   const names = fileNames(songs, asAlbum);
+  const local = await savedFromDownloads(songs);
   const files = [];
   for (const [index, song] of songs.entries()) {
     const url = async () => downloadUrl(await middleware.liveNode(), `/songs/${song.id}/audio`);
-    const downloaded = await downloadedFile(song);
+    const downloaded = local.has(song) ? await downloadedFile(song) : undefined;
     const input =
       downloaded?.audio ??
       (await transfer({ url, size: song.size, signal: controller.signal, onprogress: () => {} }).catch(() => null));
