@@ -109,14 +109,22 @@ class Kept {
     return this.#playlistOnly.has(id);
   }
 
+  /** Marks and playlists are stored whole, so a tab that has missed another's changes would undo them. */
+  async #catchUp(): Promise<void> {
+    await this.#dropping;
+    await this.reload();
+    await this.#dropping;
+  }
+
   async keep(songs: Song[]): Promise<void> {
     if (middleware.missing) return explainMissingWorker();
-    await this.#dropping;
+    await this.#catchUp();
     await Promise.all([this.#mark(songs.map(({ id }) => id), false), this.#want(songs)]);
   }
 
   /** Removes downloads, except those that a downloaded playlist needs. */
   async release(ids: string[]): Promise<void> {
+    await this.#catchUp();
     await Promise.all([this.#mark(ids, true), this.#dropUnneeded()]);
   }
 
@@ -137,9 +145,7 @@ class Kept {
     if (middleware.missing) return explainMissingWorker();
     const playlist = await (await import('../playlists/rows')).forDownload(listed);
     // Meanwhile another tab may have stored playlists, and the listener may have removed the download.
-    await this.#dropping;
-    await this.reload();
-    await this.#dropping;
+    await this.#catchUp();
     if (!isWanted()) return;
     const declined = cause === 'follow' ? this.#declinedOf(playlist.id) : new Set();
     const songs = playlist.entries.map(({ song }) => song).filter(({ id, removed }) => !removed && !declined.has(id));
@@ -157,8 +163,9 @@ class Kept {
   }
 
   /** As with an album, the finished songs stay. */
-  cancelPlaylist(id: string): Promise<void> {
-    return this.releasePlaylist(id, downloadedPlaylists.get(id)?.entries.map(({ song }) => song));
+  async cancelPlaylist(id: string): Promise<void> {
+    await this.#catchUp();
+    await this.releasePlaylist(id, downloadedPlaylists.get(id)?.entries.map(({ song }) => song));
   }
 
   /** The downloads of a playlist that its page or its stored version shows to be last copies. Needs no node. */
@@ -338,15 +345,19 @@ class Kept {
 
   async #remove(ids: string[]): Promise<void> {
     if (ids.length === 0) return;
+    const removed = new Set(ids);
     const unfinished = ids.filter((id) => this.isMissing(id));
     for (const id of ids) this.#cancel(id);
-    await this.#storeWishes([], new Set(ids));
+    await this.#storeWishes([], removed);
     this.#tabs?.postMessage(null);
     const dropped = new Set(ids.filter((id) => this.has(id)));
     for (const id of dropped) await Promise.all([removeKept(id), removeBytes(id)]);
     // A page that is closed during a download may leave audio without a record.
     for (const id of unfinished) if (!(await keptSong(id))) await removeBytes(id);
-    await this.#mark(ids, false);
+    // A long removal gives other tabs time to change the stored marks.
+    const unmark = (marks: string[] = []) => marks.filter((id) => !removed.has(id));
+    this.#playlistOnly = new Set(unmark([...this.#playlistOnly]));
+    await updateSetting('playlistOnly', unmark);
     this.songs = this.songs.filter((kept) => !dropped.has(kept.id));
   }
 }

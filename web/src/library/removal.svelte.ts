@@ -75,8 +75,11 @@ async function releasePlaylist(id: string, spared: Song[]): Promise<void> {
 
 export async function removePlaylist(playlist: Playlist): Promise<void> {
   const last = await findLastCopies(() => downloadsOf(playlist.id), [playlist.id]);
-  if (last) await releasePlaylist(playlist.id, last);
-  else confirmUnchecked(() => releasePlaylist(playlist.id, kept.knownLastCopies(playlist)));
+  if (last) return releasePlaylist(playlist.id, last);
+  confirmUnchecked(async () => {
+    await kept.reload();
+    await releasePlaylist(playlist.id, kept.knownLastCopies(playlist));
+  });
 }
 
 /** If the check fails, the download stays until `syncDownloads` finds that the playlist is gone. */

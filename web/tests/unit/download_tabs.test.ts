@@ -634,3 +634,19 @@ it.each(['removePlaylist', 'removeDeletedPlaylist'] as const)(
     expect([...audio]).toEqual(['gone']);
   },
 );
+
+it.each(['keep', 'release', 'drop', 'cancelPlaylist'] as const)(
+  'does not take back the last copies that another tab has spared: %s',
+  async (action) => {
+    const first = await openTab();
+    await first.kept.keepPlaylist(playlist('trip', 'gone')).then(first.idle);
+    await first.kept.keepPlaylist(playlist('gym', 'a')).then(first.idle);
+    const stale = await openTab();
+    await first.removePlaylist(playlist('trip', 'gone'));
+    if (action === 'keep') await stale.kept.keep([song('b')]).then(stale.idle);
+    else if (action === 'cancelPlaylist') await stale.kept.cancelPlaylist('gym');
+    else await stale.kept[action](['a']);
+    const next = await openTab();
+    expect([audio.has('gone'), next.kept.isPlaylistOnly('gone')]).toEqual([true, false]);
+  },
+);
