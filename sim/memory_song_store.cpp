@@ -252,15 +252,14 @@ class MemoryIncomingSong final : public IncomingSong {
       core::spawn(co_await boost::asio::this_coro::executor, put_later(store_, held, audio, on_conflict));
       co_return HeldSong{song, true};
     }
-    auto put = [&]() -> Result<HeldSong> {
+    co_return co_await store_.sync([&]() -> Result<HeldSong> {
       auto more = rewrites_ && !disk().stores(song.audio) ? song.size : 0;
       if (song.cover && held.cover && !disk().stores(*song.cover)) more += held.cover->bytes.size();
       if (more > 0 && !disk().fits(more)) return core::fail(Errc::kNoSpace, "the disk is full");
       auto stored = store_.put(held, audio, on_conflict);
       if (stored.song.audio == song.audio) disk().staged_ -= std::exchange(set_aside_, 0);
       return stored;
-    };
-    co_return co_await store_.sync(put);
+    });
   }
 
  private:
@@ -437,11 +436,10 @@ core::Task<bool> MemorySongStore::adopt(core::SongRecord record) {
   }
   MemoryDisk::Held held{std::make_shared<const core::SongRecord>(record), std::nullopt};
   if (song.cover) held.cover = core::Image{"image/png", *disk_.files_.at(*song.cover).bytes};
-  auto write = [&]() -> Result<HeldSong> {
+  const auto stored = co_await sync([&]() -> Result<HeldSong> {
     if (!disk_.has(song.audio)) return core::fail(Errc::kNotFound, "the file has been deleted");
     return put(held, nullptr, OnConflict::kMerge);
-  };
-  const auto stored = co_await sync(write);
+  });
   co_return stored && stored->song.audio == song.audio;
 }
 

@@ -297,8 +297,8 @@ Task<Result<boost::json::value>> Cluster::detach_at_next_start() {
                                  "This node is still a member. First run “kadenza cluster remove” for it on "
                                  "another node. If the others are gone for good, remove them here instead."));
   }
-  auto request = [this] { return operations::request_detach(options_.data); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(options_.blocking, std::move(request)));
+  KADENZA_CO_TRY_VOID(
+      co_await core::run_on(options_.blocking, [this] { return operations::request_detach(options_.data); }));
   boost::json::object answer;
   answer["admins"] = admin_names();
   co_return answer;
@@ -433,8 +433,8 @@ Task<void> Cluster::look_after_membership() {
 }
 
 Task<void> Cluster::write(cluster::ClusterDocument::Write change) {
-  auto work = [this, change = std::move(change)] { return document_->write(change); };
-  const auto written = co_await core::run_on(options_.blocking, std::move(work));
+  const auto written = co_await core::run_on(
+      options_.blocking, [this, change = std::move(change)] { return document_->write(change); });
   if (!written) core::log::warn("the cluster document cannot be updated: {}", written.error().detail);
   co_await exchange_->spread();
 }
@@ -493,9 +493,8 @@ Task<void> Cluster::copy_web_authority() {
 
 Task<Result<void>> Cluster::check_removal(enrolment::Member member) {
   enrolment::RemovalFacts facts{.member = std::move(member), .members = membership_->members()};
-  auto probing = [this] { return operations::probe_members(*this, *options_.clock); };
-  const operations::MemberProbe probe =
-      co_await core::await_on(asio::make_strand(options_.io), std::move(probing));
+  const operations::MemberProbe probe = co_await core::await_on(
+      asio::make_strand(options_.io), [this] { return operations::probe_members(*this, *options_.clock); });
   facts.online[self_] = 0;
   for (const auto& [id, answer] : probe.answered) facts.online[id] = answer.undelivered_documents;
   const auto health = co_await check_health_();
@@ -506,10 +505,11 @@ Task<Result<void>> Cluster::check_removal(enrolment::Member member) {
   } else {
     facts.songs = std::unexpected(health.error());
   }
-  auto read = [id = facts.member.id, file = enrolment::IdentityFiles(options_.data).web_certificate] {
-    return web_root_made_by(id, file);
-  };
-  facts.web_root = co_await core::run_on(options_.blocking, std::move(read));
+  facts.web_root = co_await core::run_on(
+      options_.blocking,
+      [id = facts.member.id, file = enrolment::IdentityFiles(options_.data).web_certificate] {
+        return web_root_made_by(id, file);
+      });
   co_return enrolment::check_removal(facts);
 }
 

@@ -243,8 +243,8 @@ Result<void> Music::Parts::open_member() {
 Task<Result<std::string>> Music::Parts::read_lyrics(core::SongId song, core::Digest lyrics,
                                                     core::Deadline deadline) {
   auto text = co_await library->lyrics(song, deadline);
-  auto evict = [this, lyrics] { cache->remove(core::attachment_id(lyrics), lyrics); };
-  co_await core::run_on(options.blocking, std::move(evict));
+  co_await core::run_on(options.blocking,
+                        [this, lyrics] { cache->remove(core::attachment_id(lyrics), lyrics); });
   co_return text;
 }
 
@@ -375,8 +375,8 @@ bool Music::Parts::keep_own_record(bool met_others) {
 
 Task<void> Music::Parts::publish_own_record() {
   const auto seen = co_await options.kademlia->snapshot();
-  auto keep = [this, joined = seen.joined] { return keep_own_record(joined); };
-  const bool changed = co_await core::run_on(options.blocking, std::move(keep));
+  const bool changed = co_await core::run_on(
+      options.blocking, [this, joined = seen.joined] { return keep_own_record(joined); });
   if (changed) co_await options.cluster.exchange().spread();
 }
 

@@ -26,10 +26,9 @@ std::invoke_result_t<Body&> await_on(boost::asio::any_io_executor executor, Body
     co_await detail::await_on(std::move(executor), std::move(body));
   } else {
     std::optional<Result> result;
-    auto keep = [&result, body = std::move(body)]() mutable -> Task<void> {
+    co_await detail::await_on(std::move(executor), [&result, body = std::move(body)]() mutable -> Task<void> {
       result.emplace(co_await body());
-    };
-    co_await detail::await_on(std::move(executor), std::move(keep));
+    });
     co_return std::move(*result);
   }
 }

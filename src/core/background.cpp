@@ -89,13 +89,12 @@ void Background::cancel(const Handle& handle) {
 }
 
 Task<void> Background::stop() {
-  auto end_all = [this]() -> Task<void> {
+  co_await await_on(strand_, [this]() -> Task<void> {
     stopping_ = true;
     const std::vector<Handle> all(running_.begin(), running_.end());
     for (const auto& handle : all) cancel(handle);
     while (!running_.empty()) co_await ended_.async_receive(asio::use_awaitable);
-  };
-  co_await await_on(strand_, end_all);
+  });
 }
 
 }  // namespace kadenza::core

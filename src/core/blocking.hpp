@@ -24,8 +24,7 @@ Task<std::invoke_result_t<Work>> run_on(boost::asio::any_io_executor executor, W
     co_await detail::run_on(std::move(executor), std::ref(work));
   } else {
     std::optional<std::invoke_result_t<Work>> result;
-    auto keep = [&result, &work] { result.emplace(work()); };
-    co_await detail::run_on(std::move(executor), keep);
+    co_await detail::run_on(std::move(executor), [&result, &work] { result.emplace(work()); });
     co_return std::move(*result);
   }
 }

@@ -42,9 +42,10 @@ core::Task<core::Result<v1::InventoryReply>> ClusterHealth::serve_inventory(v1::
   }
   if (!own) {
     auto listed = co_await services::library::own_inventory(parts_.songs);
-    auto identify = [this] { return core::disk_id(parts_.audio_folder); };
     // Only a disk that has just answered, so that a hung mount blocks no shared thread.
-    if (listed.node.counted) listed.disk_id = co_await core::run_on(parts_.blocking, std::move(identify));
+    if (listed.node.counted)
+      listed.disk_id =
+          co_await core::run_on(parts_.blocking, [this] { return core::disk_id(parts_.audio_folder); });
     own = std::make_shared<const NodeInventory>(std::move(listed));
   }
   const auto first = std::ranges::lower_bound(own->copies, request.from());
@@ -139,8 +140,8 @@ core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_member
 }
 
 core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::inventories() {
-  auto on_strand = [this] { return list_members(false); };
-  co_return co_await core::await_on(boost::asio::make_strand(parts_.executor), std::move(on_strand));
+  co_return co_await core::await_on(boost::asio::make_strand(parts_.executor),
+                                    [this] { return list_members(false); });
 }
 
 core::Task<core::Result<core::LibraryHealth>> ClusterHealth::check() {

@@ -267,10 +267,10 @@ Task<Result<core::Image>> DistributedLibrary::cover(core::SongId id, std::uint32
   if (!known) co_return std::unexpected(known.error());
   if (!known->cover)
     co_return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
-  auto original = [this, song = *known, picture = *known->cover, deadline] {
-    return read_cover(song, picture, deadline);
-  };
-  co_return co_await local_.scaled_cover(*known->cover, pixels, deadline, std::move(original));
+  co_return co_await local_.scaled_cover(*known->cover, pixels, deadline,
+                                         [this, song = *known, picture = *known->cover, deadline] {
+                                           return read_cover(song, picture, deadline);
+                                         });
 }
 
 Task<Result<core::Image>> DistributedLibrary::artist_picture(core::ArtistId id, std::uint32_t pixels,
@@ -278,8 +278,9 @@ Task<Result<core::Image>> DistributedLibrary::artist_picture(core::ArtistId id, 
   auto local = co_await local_.artist_picture(id, pixels, deadline);
   if (local) co_return local;
   KADENZA_CO_TRY(const auto picture, co_await core::find_artist_picture(local_, id, deadline));
-  auto original = [this, picture, deadline] { return read_cover(core::Song(), picture, deadline); };
-  co_return co_await local_.scaled_cover(picture, pixels, deadline, std::move(original));
+  co_return co_await local_.scaled_cover(picture, pixels, deadline, [this, picture, deadline] {
+    return read_cover(core::Song(), picture, deadline);
+  });
 }
 
 Task<Result<core::Image>> DistributedLibrary::collage(std::array<core::Image, core::kCollageTiles> tiles,

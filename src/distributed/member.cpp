@@ -249,8 +249,8 @@ Task<void> Member::save_catch_up() {
   documents_->report_progress();
   const auto record = catch_up_.record();
   if (record == saved_catch_up_ || !parts_.save_caught_up) co_return;
-  auto save = [this, record] { return parts_.save_caught_up(record); };
-  const auto saved = co_await core::run_on(parts_.blocking, std::move(save));
+  const auto saved =
+      co_await core::run_on(parts_.blocking, [this, record] { return parts_.save_caught_up(record); });
   if (saved) {
     saved_catch_up_ = record;
   } else {

@@ -123,8 +123,7 @@ core::Task<void> MemberUpkeep::publish_site() {
   const cluster::Member* own = view->find(parts_.document.self());
   if (own == nullptr || own->pending()) co_return;
   next_site_check_ = parts_.clock.now() + kSiteCheckInterval;
-  auto read = [this] { return parts_.marks(); };
-  auto marks = co_await core::run_on(parts_.blocking, std::move(read));
+  auto marks = co_await core::run_on(parts_.blocking, [this] { return parts_.marks(); });
   const bool full = own->stores() && !parts_.member.has_room_for_extras();
   const auto published = zones::SiteRecord::decode(own->site_record);
   const bool same_zone = published.current.zone == parts_.member.directory().site_of(own->id).zone;
@@ -183,8 +182,9 @@ core::Task<void> MemberUpkeep::record_absences() {
 }
 
 core::Task<void> MemberUpkeep::write(cluster::ClusterDocument::Write change) {
-  auto work = [document = &parts_.document, change = std::move(change)] { return document->write(change); };
-  const auto written = co_await core::run_on(parts_.blocking, std::move(work));
+  const auto written = co_await core::run_on(
+      parts_.blocking,
+      [document = &parts_.document, change = std::move(change)] { return document->write(change); });
   if (!written) core::log::warn("the cluster document cannot be updated: {}", written.error().detail);
   co_await parts_.exchange.spread();
 }

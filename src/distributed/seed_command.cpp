@@ -72,8 +72,8 @@ class Seeder {
   }
 
   Task<Result<boost::json::value>> take(int descriptor) {
-    auto hash = [descriptor] { return describe(descriptor); };
-    KADENZA_CO_TRY(const auto file, co_await core::run_on(parts_.blocking, hash));
+    KADENZA_CO_TRY(const auto file,
+                   co_await core::run_on(parts_.blocking, [descriptor] { return describe(descriptor); }));
     const auto query = RowQuery::of(RowQuery::By::kAudio, file.song.audio, kRowsAtOnce);
     KADENZA_CO_TRY(auto rows, co_await parts_.rows.find(query));
     // Songs first: they need the file for their cover, and their holds then need no second copy of it.
@@ -157,8 +157,9 @@ class Seeder {
     replication::Offer offer;
     KADENZA_CO_TRY(offer.bytes, co_await parts_.songs.receive(song.size, purpose, deadline()));
     for (std::uint64_t offset = 0; offset < song.size; offset += kReadBytes) {
-      auto read = [&] { return read_piece(descriptor, offset, song.size); };
-      KADENZA_CO_TRY(const auto bytes, co_await core::run_on(parts_.blocking, read));
+      KADENZA_CO_TRY(const auto bytes, co_await core::run_on(parts_.blocking, [&] {
+                       return read_piece(descriptor, offset, song.size);
+                     }));
       const auto chunks = std::span(record.chunks)
                               .subspan(offset / core::kChunkBytes,
                                        (bytes.size() + core::kChunkBytes - 1) / core::kChunkBytes);

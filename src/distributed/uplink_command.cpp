@@ -51,8 +51,8 @@ class UplinkControl {
   }
 
   core::Task<Result<boost::json::value>> serve(boost::json::object params) {
-    auto work = [this, &params] { return change(params); };
-    if (!params.empty()) KADENZA_CO_TRY_VOID(co_await core::run_on(parts_.blocking, work));
+    if (!params.empty())
+      KADENZA_CO_TRY_VOID(co_await core::run_on(parts_.blocking, [this, &params] { return change(params); }));
     const auto state = parts_.uplink.state();
     auto answer = transfer::policy_json(state.policy);
     answer["paused"] = state.policy.paused_since.has_value();

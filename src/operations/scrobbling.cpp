@@ -26,8 +26,7 @@ class ScrobbleWeb final : public services::scrobbling::Web {
   explicit ScrobbleWeb(boost::asio::any_io_executor strand) : strand_(std::move(strand)) {}
 
   core::Task<core::Result<Reply>> send(Call call) override {
-    const auto on_strand = [this, &call] { return exchange(call); };
-    co_return co_await core::await_on(strand_, on_strand);
+    co_return co_await core::await_on(strand_, [this, &call] { return exchange(call); });
   }
 
   core::Result<void> check_url(std::string_view url) const override {

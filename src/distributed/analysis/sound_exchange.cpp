@@ -90,13 +90,12 @@ core::Task<void> SoundExchange::pull(const kademlia::Contact& peer) {
     const auto reply =
         co_await peers::call(parts_.peers, peer, request, parts_.clock.now() + kSoundPageTimeout);
     if (!reply || reply->rows().empty()) break;
-    auto store = [&] {
+    more = co_await core::run_on(parts_.blocking, [&] {
       SoundStore::Page page{{}, read_cursor(reply->next())};
       for (const auto& row : reply->rows())
         page.rows.push_back({row.key(), {row.vector().begin(), row.vector().end()}});
       return parts_.store.put_from(peer.id, page) && page.rows.size() == SoundStore::kPageRows;
-    };
-    more = co_await core::run_on(parts_.blocking, std::move(store));
+    });
   }
 }
 

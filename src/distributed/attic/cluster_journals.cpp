@@ -75,8 +75,9 @@ Result<v1::AtticReadReply> attic_piece(StoreState& store, const core::Digest& ha
 
 Task<Result<v1::JournalReply>> answer(Keeper& keeper, v1::JournalRequest request) {
   if (request.refresh()) (void)co_await keeper.refresh();  // what it has is still worth reading
-  auto work = [request](StoreState& store) { return journal_page(store, request); };
-  if (journal::is_valid_id(request.folder())) co_return co_await keeper.parts().on_disk(std::move(work));
+  if (journal::is_valid_id(request.folder()))
+    co_return co_await keeper.parts().on_disk(
+        [request](StoreState& store) { return journal_page(store, request); });
   KADENZA_CO_TRY_VOID(keeper.parts().blobs.open_state());
   v1::JournalReply reply;
   for (const journal::About& about : keeper.journals()) {
@@ -91,8 +92,8 @@ Task<Result<v1::AtticReadReply>> answer(Keeper& keeper, v1::AtticReadRequest req
   const auto hash =
       core::Digest::from_bytes(std::vector<std::uint8_t>(request.hash().begin(), request.hash().end()));
   if (!hash) co_return core::fail(core::Errc::kInvalidArgument, "a hash has 32 bytes");
-  auto work = [hash, request](StoreState& store) { return attic_piece(store, *hash, request); };
-  co_return co_await keeper.parts().on_disk(std::move(work));
+  co_return co_await keeper.parts().on_disk(
+      [hash, request](StoreState& store) { return attic_piece(store, *hash, request); });
 }
 
 template <class Request>

@@ -51,10 +51,10 @@ void SharedCatalogue::add(peers::Handlers& handlers, Serve serve) {
   using Reply = typename peers::MethodOf<Request>::Reply;
   handlers.add<Request>(
       [self = shared_from_this(), serve](peers::Caller caller, Request request) -> core::Task<Result<Reply>> {
-        auto work = [self, serve, caller, request = std::move(request)]() mutable {
-          return serve(self->service_, caller, std::move(request));
-        };
-        co_return co_await core::await_on(self->strand_, std::move(work));
+        co_return co_await core::await_on(self->strand_,
+                                          [self, serve, caller, request = std::move(request)]() mutable {
+                                            return serve(self->service_, caller, std::move(request));
+                                          });
       });
 }
 
@@ -92,15 +92,13 @@ void SharedCatalogue::start() {
 
 core::Task<void> SharedCatalogue::stop() {
   parts_.rows.on_change({});
-  auto work = [self = shared_from_this()] { return self->follower_.stop(); };
-  co_await core::await_on(strand_, std::move(work));
+  co_await core::await_on(strand_, [self = shared_from_this()] { return self->follower_.stop(); });
 }
 
 core::Task<bool> SharedCatalogue::announce(core::Song song, core::Deadline deadline) {
-  auto work = [self = shared_from_this(), song = std::move(song), deadline] {
+  co_return co_await core::await_on(strand_, [self = shared_from_this(), song = std::move(song), deadline] {
     return self->announce_here(song, deadline);
-  };
-  co_return co_await core::await_on(strand_, std::move(work));
+  });
 }
 
 core::Task<Result<void>> SharedCatalogue::fetch(kademlia::Contact from, std::vector<core::SongId> ids,
@@ -111,8 +109,8 @@ core::Task<Result<void>> SharedCatalogue::fetch(kademlia::Contact from, std::vec
     v1::RowsRequest request;
     request.set_ids(pack(std::vector<core::SongId>(batch.begin(), batch.end())));
     KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, from, std::move(request), deadline));
-    auto take = [this, &reply] { return intake_.take(reply.rows()); };
-    KADENZA_CO_TRY_VOID(co_await core::await_on(strand_, std::move(take)));
+    KADENZA_CO_TRY_VOID(
+        co_await core::await_on(strand_, [this, &reply] { return intake_.take(reply.rows()); }));
   }
   co_return Result<void>();
 }

@@ -295,13 +295,13 @@ Task<Result<void>> ClusterExchange::exchange_buckets(kademlia::Contact member,
 }
 
 Task<Result<bool>> ClusterExchange::take(std::string state) {
-  auto work = [document = &parts_.document, state = std::move(state)]() -> Result<bool> {
-    KADENZA_TRY(const bool brought, document->merge(state));
-    // A copy that cannot be saved is still the newest that this node knows; the others have theirs.
-    if (brought) (void)document->save();
-    return brought;
-  };
-  auto taken = co_await core::run_on(parts_.blocking, std::move(work));
+  auto taken = co_await core::run_on(
+      parts_.blocking, [document = &parts_.document, state = std::move(state)]() -> Result<bool> {
+        KADENZA_TRY(const bool brought, document->merge(state));
+        // A copy that cannot be saved is still the newest that this node knows; the others have theirs.
+        if (brought) (void)document->save();
+        return brought;
+      });
   if (!taken) {
     refusals_.note("cluster document",
                    core::message("cluster_document_refused",

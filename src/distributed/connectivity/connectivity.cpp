@@ -133,14 +133,12 @@ void Connectivity::start() {
 }
 
 core::Task<void> Connectivity::stop() {
-  auto on_strand = [this]() -> core::Task<void> {
+  co_await core::await_on(state_->tasks.strand(), [this]() -> core::Task<void> {
     state_->relay.close();
     co_await state_->tasks.stop();
     co_await state_->parts.kademlia.set_tunnel(nullptr);
-  };
-  co_await core::await_on(state_->tasks.strand(), std::move(on_strand));
-  auto unmap = [this] { state_->port_mapper.remove(); };
-  co_await core::run_on(state_->parts.blocking, std::move(unmap));
+  });
+  co_await core::run_on(state_->parts.blocking, [this] { state_->port_mapper.remove(); });
 }
 
 std::optional<kademlia::Contact> Connectivity::contact(const core::NodeId& member) const {

@@ -213,8 +213,8 @@ core::Task<core::Result<rpc::Socket>> Dialer::call_back(core::NodeId to, core::N
 
 Dialer::Opening Dialer::open_reversed(core::NodeId to, core::NodeId relay, rpc::TimePoint deadline) const {
   const auto executor = co_await boost::asio::this_coro::executor;
-  auto on_strand = [this, to, relay, deadline] { return call_back(to, relay, deadline); };
-  auto socket = co_await core::await_on(parts_.strand, std::move(on_strand));
+  auto socket = co_await core::await_on(
+      parts_.strand, [this, to, relay, deadline] { return call_back(to, relay, deadline); });
   if (!socket) co_return std::unexpected(std::move(socket).error());
   rpc::OpenLink opened{rpc::move_to(executor, std::move(*socket)), {.kind = rpc::Link::Kind::kReversed}};
   co_return opened;

@@ -150,11 +150,11 @@ core::Task<void> Presence::test_reachability() {
     if (searching_router() || current_addresses() != record_.addresses) continue;
     test_at_ = core::Instant::max();
     // One failure is reason enough to look for relays, but not to give up an earlier success.
-    auto on_failure = [this] {
-      if (record_.reachability == Reachability::kUnknown) set_reachability({Reachability::kUnreachable, {}});
-    };
-    const auto outcome = co_await parts_.dial_back.test(record_.addresses, parts_.node.kademlia.local().port,
-                                                        std::move(on_failure));
+    const auto outcome =
+        co_await parts_.dial_back.test(record_.addresses, parts_.node.kademlia.local().port, [this] {
+          if (record_.reachability == Reachability::kUnknown)
+            set_reachability({Reachability::kUnreachable, {}});
+        });
     const bool answered = outcome.reachability != Reachability::kUnknown;
     back_off = answered ? core::Duration() : kTestRetry.next(back_off);
     test_at_ = std::min(test_at_, parts_.node.clock.now() + (answered ? core::Duration(kRetest) : back_off));
@@ -179,8 +179,8 @@ void Presence::set_reachability(const DialBack::Outcome& outcome) {
 core::Task<void> Presence::map_port() {
   for (;; co_await sleep_for(kPresenceTick)) {
     if (parts_.node.clock.now() < map_at_) continue;
-    auto renew = [this] { return parts_.port_mapper.renew(); };
-    const core::Duration next = co_await core::run_on(parts_.node.blocking, std::move(renew));
+    const core::Duration next =
+        co_await core::run_on(parts_.node.blocking, [this] { return parts_.port_mapper.renew(); });
     map_at_ = parts_.node.clock.now() + next;
   }
 }

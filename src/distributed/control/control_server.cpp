@@ -261,8 +261,8 @@ void ControlServer::add(std::string method, Handler handler) {
 }
 
 Task<Result<json::value>> ControlServer::call(std::string method, json::object params) {
-  auto calling = [state = state_, &method, &params] { return state->call(method, params); };
-  co_return co_await core::await_on(state_->strand, std::move(calling));
+  co_return co_await core::await_on(
+      state_->strand, [state = state_, &method, &params] { return state->call(method, params); });
 }
 
 Result<void> ControlServer::start(const std::filesystem::path& folder) {
@@ -272,8 +272,7 @@ Result<void> ControlServer::start(const std::filesystem::path& folder) {
 }
 
 Task<void> ControlServer::stop() {
-  auto stopping = [state = state_] { return state->stop(); };
-  co_await core::await_on(state_->strand, std::move(stopping));
+  co_await core::await_on(state_->strand, [state = state_] { return state->stop(); });
 }
 
 }  // namespace kadenza::distributed::control

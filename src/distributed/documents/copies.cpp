@@ -93,15 +93,14 @@ core::Task<Result<repair::RowVersion>> Copies::merge(core::DocumentId id, Docume
                                        "correct the clocks of both nodes"));
   }
   repair::RowVersion version{key_of(id), 0};
-  auto change = [&, this](const State& before) -> Result<State> {
+  const auto done = co_await parts_.store.update(id, [&, this](const State& before) -> Result<State> {
     KADENZA_TRY(auto after, merged(id, before, theirs));
     // Noted here, because changes are made one after another.
     const auto held = held_document(id, after);
     version = held.version;
     held_.put(held);
     return State(std::move(after));
-  };
-  const auto done = co_await parts_.store.update(id, std::move(change));
+  });
   if (!done) {
     co_await roll_back_note(id);
     co_return std::unexpected(done.error());
@@ -135,13 +134,12 @@ Result<std::string> Copies::merged(const core::DocumentId& id, const State& befo
 
 core::Task<Result<bool>> Copies::drop(core::DocumentId id, std::uint64_t version) {
   bool dropped = false;
-  auto change = [&, this](const State& before) -> Result<State> {
+  const auto done = co_await parts_.store.update(id, [&, this](const State& before) -> Result<State> {
     dropped = before && held_document(id, *before).version.version == version;
     if (!dropped) return before;
     note(id, State());
     return State();
-  };
-  const auto done = co_await parts_.store.update(id, std::move(change));
+  });
   if (!done) {
     co_await roll_back_note(id);
     co_return std::unexpected(done.error());
@@ -163,11 +161,10 @@ core::Task<void> Copies::roll_back_note(core::DocumentId id) {
 }
 
 core::Task<void> Copies::refresh(core::DocumentId id) {
-  auto unchanged = [id, this](const State& state) -> Result<State> {
+  const auto done = co_await parts_.store.update(id, [id, this](const State& state) -> Result<State> {
     note(id, state);
     return state;
-  };
-  const auto done = co_await parts_.store.update(id, std::move(unchanged));
+  });
   if (!done) co_await roll_back_note(id);
 }
 

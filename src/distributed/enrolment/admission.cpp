@@ -135,8 +135,7 @@ core::Task<core::Result<void>> Admission::remember_addresses(core::NodeId member
 }
 
 core::Task<core::Result<void>> Admission::write(cluster::ClusterDocument::Write change) {
-  auto work = [&] { return parts_.document.write(change); };
-  co_return co_await core::run_on(parts_.blocking, std::move(work));
+  co_return co_await core::run_on(parts_.blocking, [&] { return parts_.document.write(change); });
 }
 
 }  // namespace kadenza::distributed::enrolment

@@ -41,8 +41,8 @@ std::vector<Member> DocumentMembership::members() const {
 }
 
 Task<Result<void>> DocumentMembership::write(cluster::ClusterDocument::Write write) {
-  auto work = [this, write = std::move(write)] { return document_.write(write); };
-  auto written = co_await core::run_on(blocking_, std::move(work));
+  auto written =
+      co_await core::run_on(blocking_, [this, write = std::move(write)] { return document_.write(write); });
   if (written) co_await spread_();
   co_return written;
 }

@@ -99,8 +99,7 @@ core::Error Enrolment::not_an_issuer() const {
 }
 
 Task<Enrolment::Standing> Enrolment::standing() {
-  auto read = [this] { return standing_; };
-  co_return co_await core::run_on(owner_, std::move(read));
+  co_return co_await core::run_on(owner_, [this] { return standing_; });
 }
 
 Task<Result<Enrolment::Standing>> Enrolment::issuer_standing() {
@@ -174,13 +173,13 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
   auto learnt = co_await learn(std::move(own));
   if (!learnt) co_return std::unexpected(std::move(learnt).error());
   KADENZA_CO_TRY_VOID(certify_for_joiners(*issuer->authority));
-  auto note = [this, name = std::move(name), lifetime, now,
-               terms]() mutable -> Result<identity::JoinToken::Secret> {
-    KADENZA_TRY(const auto made, invitations_.invite(std::move(name), lifetime, now, terms));
-    if (options_.ledger != nullptr) KADENZA_TRY_VOID(options_.ledger->open(core::sha256(made)));
-    return made;
-  };
-  auto secret = co_await core::run_on(owner_, std::move(note));
+  auto secret = co_await core::run_on(
+      owner_,
+      [this, name = std::move(name), lifetime, now, terms]() mutable -> Result<identity::JoinToken::Secret> {
+        KADENZA_TRY(const auto made, invitations_.invite(std::move(name), lifetime, now, terms));
+        if (options_.ledger != nullptr) KADENZA_TRY_VOID(options_.ledger->open(core::sha256(made)));
+        return made;
+      });
   if (!secret) co_return std::unexpected(std::move(secret).error());
   identity::JoinToken token{issuer->authority->certificate().fingerprint(), options_.addresses(), *secret,
                             std::chrono::floor<std::chrono::seconds>(now + lifetime)};
@@ -189,7 +188,7 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
 }
 
 Task<std::vector<std::string>> Enrolment::addresses_to_dial() {
-  auto collect = [this, now = options_.clock->wall_now()] {
+  co_return co_await core::run_on(owner_, [this, now = options_.clock->wall_now()] {
     std::vector<std::string> addresses;
     for (const auto& one : invitations_.all()) {
       if (one.terms.dial.empty()) continue;
@@ -200,15 +199,13 @@ Task<std::vector<std::string>> Enrolment::addresses_to_dial() {
     }
     addresses.resize(std::min(addresses.size(), kDialledAddressesMax));
     return addresses;
-  };
-  co_return co_await core::run_on(owner_, std::move(collect));
+  });
 }
 
 Task<Result<std::string>> Enrolment::redeem(identity::JoinToken::Secret secret, core::NodeId node,
                                             core::WallTime now) {
   const core::Digest hash = core::sha256(secret);
-  auto look = [&] { return invitations_.find(secret); };
-  const auto invitation = co_await core::run_on(owner_, std::move(look));
+  const auto invitation = co_await core::run_on(owner_, [&] { return invitations_.find(secret); });
   const bool in_ledger = options_.ledger != nullptr && invitation;
   const identity::InvitationTerms terms = invitation ? invitation->terms : identity::InvitationTerms();
   // First, so that a refusal does not use up the token.
@@ -217,7 +214,7 @@ Task<Result<std::string>> Enrolment::redeem(identity::JoinToken::Secret secret, 
         co_await options_.admission->check_replaceable(*terms.replaces, invitation->name, node));
   }
   if (in_ledger) co_await options_.ledger->refresh(hash);
-  auto take = [&]() -> Result<std::string> {
+  auto given = co_await core::run_on(owner_, [&]() -> Result<std::string> {
     auto name = invitations_.redeem(secret, node, now);
     if (!name || !in_ledger) return name;
     if (options_.ledger->is_closed(hash, node.text())) {
@@ -228,8 +225,7 @@ Task<Result<std::string>> Enrolment::redeem(identity::JoinToken::Secret secret, 
     }
     KADENZA_TRY_VOID(options_.ledger->close(hash, node.text()));
     return name;
-  };
-  auto given = co_await core::run_on(owner_, std::move(take));
+  });
   if (!given || options_.admission == nullptr) co_return given;
   // The successor is listed after this, so a repeated request finishes an interrupted key rotation.
   if (terms.replaces && find(options_.membership->members(), node) == nullptr) {
@@ -320,25 +316,24 @@ Result<void> Enrolment::become(NodeIdentity next) {
 }
 
 Task<Result<void>> Enrolment::learn(std::vector<Certificate> known) {
-  auto take = [this, known = std::move(known)]() -> Result<void> {
+  co_return co_await core::run_on(owner_, [this, known = std::move(known)]() -> Result<void> {
     NodeIdentity next = *standing_.identity;
     if (!next.learn(known)) return {};
     return become(std::move(next));
-  };
-  co_return co_await core::run_on(owner_, std::move(take));
+  });
 }
 
 Task<Result<void>> Enrolment::take_certificate(Certificate certificate, std::vector<Certificate> known) {
   KADENZA_CO_TRY(const core::NodeId node,
                  identity::check_certificate(certificate, known, options_.clock->wall_now()));
   if (node != options_.key->id()) co_return fail(Errc::kForbidden, "the certificate belongs to another node");
-  auto take = [this, certificate = std::move(certificate), known = std::move(known)]() -> Result<void> {
-    NodeIdentity next = *standing_.identity;
-    next.certificate = certificate;
-    next.learn(known);
-    return become(std::move(next));
-  };
-  co_return co_await core::run_on(owner_, std::move(take));
+  co_return co_await core::run_on(
+      owner_, [this, certificate = std::move(certificate), known = std::move(known)]() -> Result<void> {
+        NodeIdentity next = *standing_.identity;
+        next.certificate = certificate;
+        next.learn(known);
+        return become(std::move(next));
+      });
 }
 
 Task<Result<void>> Enrolment::renew_at(core::NodeId issuer) {
@@ -375,13 +370,12 @@ Task<Result<void>> Enrolment::refresh() {
   if (issuer_is_there && !identity::due_for_renewal(certificate, now)) co_return Result<void>();
 
   if (own.authority) {
-    auto renew_self = [this, now]() -> Result<void> {
+    auto renewed = co_await core::run_on(owner_, [this, now]() -> Result<void> {
       NodeIdentity next = *standing_.identity;
       KADENZA_TRY_VOID(renew_issuer(options_.files, *options_.key, next, now));
       KADENZA_TRY(standing_.authority, Authority::load(options_.files.authority));
       return become(std::move(next));
-    };
-    auto renewed = co_await core::run_on(owner_, std::move(renew_self));
+    });
     if (!renewed) co_return renewed;
     const Standing current = co_await standing();
     if (current.authority) KADENZA_CO_TRY_VOID(certify_for_joiners(*current.authority));
@@ -399,15 +393,14 @@ Task<Result<void>> Enrolment::refresh() {
 
 Task<Result<Authority>> Enrolment::become_issuer() {
   const core::WallTime now = options_.clock->wall_now();
-  auto create = [this, now]() -> Result<std::optional<Authority>> {
+  auto created = co_await core::run_on(owner_, [this, now]() -> Result<std::optional<Authority>> {
     if (standing_.authority) return standing_.authority;
     KADENZA_TRY(const Authority made, Authority::create(now));
     KADENZA_TRY(const std::string pem, made.pem());
     KADENZA_TRY_VOID(core::replace_file(options_.files.authority, pem, 0600));
     standing_.authority = made;
     return standing_.authority;
-  };
-  auto created = co_await core::run_on(owner_, std::move(create));
+  });
   if (!created) co_return std::unexpected(std::move(created).error());
   const Authority authority = std::move(**created);
   auto listed = co_await options_.membership->set_authority(options_.key->id(), authority.certificate());
@@ -457,14 +450,14 @@ Task<Result<std::string>> Enrolment::export_cluster(std::string passphrase) {
   exported.set_document(options_.membership->document());
   const auto seeds = co_await options_.seeds();
   put_seeds(exported, seeds);
-  auto read = [file = options_.files.web_authority] { return identity::read_secret_file(file); };
-  auto web_authority = co_await core::run_on(owner_, std::move(read));
+  auto web_authority = co_await core::run_on(
+      owner_, [file = options_.files.web_authority] { return identity::read_secret_file(file); });
   if (!web_authority) co_return std::unexpected(std::move(web_authority).error());
   exported.set_web_authority(web_authority->value_or(std::string()));
-  auto seal = [plain = exported.SerializeAsString(), passphrase = std::move(passphrase)] {
-    return identity::seal_backup(plain, passphrase);
-  };
-  co_return co_await core::run_on(options_.blocking, std::move(seal));
+  co_return co_await core::run_on(options_.blocking,
+                                  [plain = exported.SerializeAsString(), passphrase = std::move(passphrase)] {
+                                    return identity::seal_backup(plain, passphrase);
+                                  });
 }
 
 void Enrolment::serve(peers::Handlers& handlers) {

@@ -38,8 +38,7 @@ KeyKeeper::KeyKeeper(Options options)
       changed_at_(options_.clock->now()) {}
 
 Task<ClusterKeys> KeyKeeper::current() {
-  auto read = [this] { return keys_; };
-  co_return co_await core::run_on(owner_, std::move(read));
+  co_return co_await core::run_on(owner_, [this] { return keys_; });
 }
 
 Result<void> KeyKeeper::set(ClusterKeys keys) {
@@ -51,35 +50,33 @@ Result<void> KeyKeeper::set(ClusterKeys keys) {
 }
 
 Task<Result<ClusterKeys>> KeyKeeper::take_if_newer(ClusterKeys offered) {
-  auto take = [this, offered = std::move(offered)]() mutable -> Result<ClusterKeys> {
-    if (!offered.newer_than(keys_)) return keys_;
-    if (offered.revision > crdt::hybrid_time(crdt::latest_accepted(options_.clock->wall_now()))) {
-      return core::fail(core::Errc::kInvalidArgument, "the key revision is too far in the future");
-    }
-    KADENZA_TRY_VOID(set(std::move(offered)));
-    return keys_;
-  };
-  co_return co_await core::run_on(owner_, std::move(take));
+  co_return co_await core::run_on(
+      owner_, [this, offered = std::move(offered)]() mutable -> Result<ClusterKeys> {
+        if (!offered.newer_than(keys_)) return keys_;
+        if (offered.revision > crdt::hybrid_time(crdt::latest_accepted(options_.clock->wall_now()))) {
+          return core::fail(core::Errc::kInvalidArgument, "the key revision is too far in the future");
+        }
+        KADENZA_TRY_VOID(set(std::move(offered)));
+        return keys_;
+      });
 }
 
 Task<Result<ClusterKeys>> KeyKeeper::begin() {
-  auto change = [this]() -> Result<ClusterKeys> {
+  co_return co_await core::run_on(owner_, [this]() -> Result<ClusterKeys> {
     ClusterKeys next = keys_;
     next.begin_rotation(options_.clock->wall_now());
     KADENZA_TRY_VOID(set(std::move(next)));
     return keys_;
-  };
-  co_return co_await core::run_on(owner_, std::move(change));
+  });
 }
 
 Task<Result<void>> KeyKeeper::advance_from(ClusterKeys known) {
-  auto change = [this, known = std::move(known)]() -> Result<void> {
+  co_return co_await core::run_on(owner_, [this, known = std::move(known)]() -> Result<void> {
     if (keys_ != known || keys_.stage == ClusterKeys::Stage::kSettled) return {};
     ClusterKeys next = keys_;
     next.advance(options_.clock->wall_now());
     return set(std::move(next));
-  };
-  co_return co_await core::run_on(owner_, std::move(change));
+  });
 }
 
 Task<Result<void>> KeyKeeper::offer(ClusterKeys keys, kademlia::Contact with, core::Deadline deadline) {
@@ -152,11 +149,11 @@ Task<Result<std::vector<core::NodeId>>> KeyKeeper::rotate() {
 }
 
 Task<Result<void>> KeyKeeper::finish_rotation() {
-  auto look = [this] {
-    return keys_.stage != ClusterKeys::Stage::kSettled &&
-           options_.clock->now() - changed_at_ > kRotationPatience;
-  };
-  if (!co_await core::run_on(owner_, std::move(look))) co_return Result<void>();
+  if (!co_await core::run_on(owner_, [this] {
+        return keys_.stage != ClusterKeys::Stage::kSettled &&
+               options_.clock->now() - changed_at_ > kRotationPatience;
+      }))
+    co_return Result<void>();
   auto carried = co_await carry_through();
   if (!carried) co_return std::unexpected(std::move(carried).error());
   co_return Result<void>();

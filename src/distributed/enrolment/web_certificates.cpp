@@ -129,14 +129,14 @@ Task<Result<void>> WebCertificates::ask(const WebSource& source, const std::vect
   }
   auto fresh = co_await source.certify(std::move(request), std::move(names));
   if (!fresh) co_return std::unexpected(std::move(fresh).error());
-  auto keep = [this, fresh = std::move(*fresh), key = std::move(key)] { return take(fresh, key); };
-  co_return co_await core::run_on(options_.blocking, std::move(keep));
+  co_return co_await core::run_on(options_.blocking, [this, fresh = std::move(*fresh), key = std::move(key)] {
+    return take(fresh, key);
+  });
 }
 
 Task<Result<void>> WebCertificates::refresh() {
   if (!current()) {
-    auto read = [this] { return load(); };
-    auto loaded = co_await core::run_on(options_.blocking, std::move(read));
+    auto loaded = co_await core::run_on(options_.blocking, [this] { return load(); });
     if (!loaded) co_return loaded;
   }
   KADENZA_CO_TRY_VOID(identity::check_clock(options_.clock->wall_now()));

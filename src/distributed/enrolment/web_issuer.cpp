@@ -77,21 +77,20 @@ Task<Result<void>> WebIssuer::synchronise() {
   auto fetched = co_await options_.fetch(before);
   if (!fetched) co_return std::unexpected(std::move(fetched).error());
   if (!*fetched) co_return Result<void>();
-  auto adopt = [this, before, copy = std::move(**fetched)]() -> Result<void> {
+  co_return co_await core::run_on(owner_, [this, before, copy = std::move(**fetched)]() -> Result<void> {
     if (fingerprint() != before) return {};
     for (const std::string& domain : options_.domains) {
       if (!copy.permits(domain))
         return core::fail(Errc::kConflict, "it was created without --https-domain " + domain);
     }
     return replace(copy);
-  };
-  co_return co_await core::run_on(owner_, std::move(adopt));
+  });
 }
 
 Task<Result<identity::Certificate>> WebIssuer::rotate() {
   auto may = co_await options_.check_issuer();
   if (!may) co_return std::unexpected(std::move(may).error());
-  auto work = [this]() -> Result<std::optional<identity::Certificate>> {
+  auto root = co_await core::run_on(owner_, [this]() -> Result<std::optional<identity::Certificate>> {
     if (!authority_) {
       return core::fail(Errc::kNotFound, core::message("web_authority_missing",
                                                        "This issuer has no web authority. Run the command on "
@@ -100,8 +99,7 @@ Task<Result<identity::Certificate>> WebIssuer::rotate() {
     KADENZA_TRY(auto made, authority_->successor(options_.self, options_.clock->wall_now()));
     KADENZA_TRY_VOID(replace(std::move(made)));
     return authority_->root();
-  };
-  auto root = co_await core::run_on(owner_, std::move(work));
+  });
   if (!root) co_return std::unexpected(std::move(root).error());
   co_return std::move(**root);
 }
@@ -111,13 +109,14 @@ Task<Result<WebCertificate>> WebIssuer::certify(std::string request, std::vector
   if (!may) co_return std::unexpected(std::move(may).error());
   // If no copy can be had, a new authority is better than no HTTPS.
   if (!fingerprint()) (void)co_await synchronise();
-  auto sign = [this, request = std::move(request),
-               names = std::move(names)]() -> Result<std::optional<WebCertificate>> {
-    KADENZA_TRY_VOID(make_if_missing());
-    KADENZA_TRY(auto certificate, authority_->certify(request, names, options_.clock->wall_now()));
-    return WebCertificate{std::move(certificate), authority_->certificate(), authority_->root()};
-  };
-  auto made = co_await core::run_on(owner_, std::move(sign));
+  auto made = co_await core::run_on(
+      owner_,
+      [this, request = std::move(request),
+       names = std::move(names)]() -> Result<std::optional<WebCertificate>> {
+        KADENZA_TRY_VOID(make_if_missing());
+        KADENZA_TRY(auto certificate, authority_->certify(request, names, options_.clock->wall_now()));
+        return WebCertificate{std::move(certificate), authority_->certificate(), authority_->root()};
+      });
   if (!made) co_return std::unexpected(std::move(made).error());
   co_return std::move(**made);
 }

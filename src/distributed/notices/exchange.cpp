@@ -87,8 +87,8 @@ Exchange::Exchange(Parts parts, peers::Handlers& handlers)
   parts_.hub.connect(*this);
   handlers.add<v1::NotifyRequest>(
       [this](peers::Caller caller, v1::NotifyRequest request) -> Task<Result<v1::NotifyReply>> {
-        auto body = [&]() -> Task<v1::NotifyReply> { co_return answer(caller.id, request); };
-        co_return co_await core::await_on(parts_.hub.strand(), body);
+        co_return co_await core::await_on(
+            parts_.hub.strand(), [&]() -> Task<v1::NotifyReply> { co_return answer(caller.id, request); });
       });
 }
 

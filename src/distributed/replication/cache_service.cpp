@@ -36,8 +36,9 @@ core::Task<core::Result<v1::ReadCachedReply>> CacheService::serve_read(v1::ReadC
   if (range.length > 0 && range.offset < size && range.length <= size - range.offset && song->holds(range)) {
     KADENZA_CO_TRY(const auto turn, parts_.uplink.reserve(range.length));
     if (turn > parts_.clock.now()) co_await parts_.timers.sleep_until(turn);
-    auto read = [file = song->file(), range] { return services::blobs::read_range(file->get(), range); };
-    KADENZA_CO_TRY(const auto bytes, co_await core::run_on(parts_.blocking, std::move(read)));
+    KADENZA_CO_TRY(const auto bytes, co_await core::run_on(parts_.blocking, [file = song->file(), range] {
+                     return services::blobs::read_range(file->get(), range);
+                   }));
     reply.set_bytes(bytes.data(), bytes.size());
   }
   reply.set_chunks(song->chunks_from(request.first_chunk()));

@@ -487,8 +487,9 @@ core::Task<Result<std::vector<std::uint8_t>>> Holder::read_cached(core::SongId i
   if (!song || song->record()->song.audio != record.song.audio || !song->holds(range)) {
     co_return not_held();
   }
-  auto work = [file = song->file(), range] { return services::blobs::read_range(file->get(), range); };
-  co_return co_await core::run_on(parts_.blocking, std::move(work));
+  co_return co_await core::run_on(parts_.blocking, [file = song->file(), range] {
+    return services::blobs::read_range(file->get(), range);
+  });
 }
 
 core::Task<Result<v1::DeltaReply>> Holder::serve_delta(v1::DeltaRequest request) {

@@ -205,8 +205,8 @@ core::Task<Result<Puller::Patched>> Puller::patch_segment(kademlia::Contact sour
   const auto slot = co_await window->acquire(peers::kPieceBytes);
   KADENZA_CO_TRY(const auto old,
                  co_await transfer::read_basis(parts_.songs, basis, record_.song.size, segment));
-  auto sign = [&old] { return transfer::make_signature(old); };
-  KADENZA_CO_TRY(const auto signature, co_await core::run_on(parts_.blocking, sign));
+  KADENZA_CO_TRY(const auto signature,
+                 co_await core::run_on(parts_.blocking, [&old] { return transfer::make_signature(old); }));
   const auto began = parts_.clock.now();
   auto delta = co_await parts_.replicas.read_delta(source, record_.song, segment, signature, slot->bytes(),
                                                    began + kReadTimeout, parts_.traffic);
@@ -217,8 +217,9 @@ core::Task<Result<Puller::Patched>> Puller::patch_segment(kademlia::Contact sour
     const auto backoff = slot->delivered(delta->size(), parts_.clock.now() - began);
     if (backoff > core::Duration()) co_await parts_.timers.sleep_until(parts_.clock.now() + backoff);
   }
-  auto patch = [&] { return transfer::apply_delta(old, *delta, segment.length); };
-  KADENZA_CO_TRY(patched.bytes, co_await core::run_on(parts_.blocking, patch));
+  KADENZA_CO_TRY(patched.bytes, co_await core::run_on(parts_.blocking, [&] {
+                   return transfer::apply_delta(old, *delta, segment.length);
+                 }));
   if (patched.bytes.size() < std::min(segment.length, slot->bytes())) co_return wrong_bytes();
   co_return patched;
 }

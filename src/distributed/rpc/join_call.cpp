@@ -110,8 +110,8 @@ core::Task<core::Result<std::string>> join_by(Route route, asio::any_io_executor
   joining.patience = std::min<core::Duration>(deadline - clock.now(), kPatienceMax);
   joining.reply_timeout = reply_timeout;
   auto strand = joining.strand;
-  auto running = [joining = std::move(joining)]() mutable { return run(std::move(joining)); };
-  co_return co_await core::await_on(strand, std::move(running));
+  co_return co_await core::await_on(
+      strand, [joining = std::move(joining)]() mutable { return run(std::move(joining)); });
 }
 
 core::Task<core::Result<std::string>> join_call(asio::any_io_executor executor, const core::Clock& clock,

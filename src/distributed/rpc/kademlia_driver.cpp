@@ -209,10 +209,9 @@ void KademliaDriver::rearm() {
 
 Task<Result<LookupResult>> KademliaDriver::lookup(kademlia::Key target, kademlia::LookupGoal goal,
                                                   core::Deadline deadline) {
-  auto work = [self = shared_from_this(), target, goal, deadline] {
+  co_return co_await core::await_on(strand_, [self = shared_from_this(), target, goal, deadline] {
     return self->lookup_on_strand(target, goal, deadline);
-  };
-  co_return co_await core::await_on(strand_, std::move(work));
+  });
 }
 
 Task<Result<LookupResult>> KademliaDriver::lookup_on_strand(kademlia::Key target, kademlia::LookupGoal goal,
@@ -248,8 +247,8 @@ Task<Result<LookupResult>> KademliaDriver::lookup_on_strand(kademlia::Key target
 // outside
 
 Task<NetworkSnapshot> KademliaDriver::snapshot() {
-  auto work = [self = shared_from_this()] { return self->snapshot_on_strand(); };
-  co_return co_await core::await_on(strand_, std::move(work));
+  co_return co_await core::await_on(strand_,
+                                    [self = shared_from_this()] { return self->snapshot_on_strand(); });
 }
 
 Task<NetworkSnapshot> KademliaDriver::snapshot_on_strand() {
@@ -280,16 +279,14 @@ Task<NetworkSnapshot> KademliaDriver::snapshot_on_strand() {
 }
 
 Task<void> KademliaDriver::set_keys(identity::KeyRing keys) {
-  auto work = [self = shared_from_this(), ring = std::move(keys)]() -> Task<void> {
+  co_await core::await_on(strand_, [self = shared_from_this(), ring = std::move(keys)]() -> Task<void> {
     self->seal_.set_ring(ring);
     co_return;
-  };
-  co_await core::await_on(strand_, std::move(work));
+  });
 }
 
 Task<void> KademliaDriver::stop() {
-  auto work = [self = shared_from_this()] { return self->stop_on_strand(); };
-  co_await core::await_on(strand_, std::move(work));
+  co_await core::await_on(strand_, [self = shared_from_this()] { return self->stop_on_strand(); });
 }
 
 Task<void> KademliaDriver::stop_on_strand() {
@@ -338,11 +335,11 @@ Task<void> KademliaDriver::save() {
   auto sorted = contacts;
   std::ranges::sort(sorted, {}, &Contact::id);
   if (stopped_ ? sorted == in_file_ : !needs_saving(in_file_, sorted)) co_return;
-  auto write = [file = options_.saved_table, bytes = kademlia::encode_saved_table(contacts)] {
-    return core::replace_file(
-        file, std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()), 0600);
-  };
-  const Result<void> written = co_await core::run_on(blocking_, std::move(write));
+  const Result<void> written = co_await core::run_on(
+      blocking_, [file = options_.saved_table, bytes = kademlia::encode_saved_table(contacts)] {
+        return core::replace_file(
+            file, std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()), 0600);
+      });
   if (written) in_file_ = std::move(sorted);
   if (!written) core::log::warn("The routing table was not saved: {}", written.error().detail);
 }

@@ -93,11 +93,11 @@ void KademliaDriver::tunnel_answered(const Tunnelled& sent, const core::Result<s
 }
 
 core::Task<core::Result<std::string>> KademliaDriver::answer(std::string request) {
-  auto work = [self = shared_from_this(),
-               request = std::move(request)]() -> core::Task<core::Result<std::string>> {
-    co_return self->answer_on_strand(request);
-  };
-  co_return co_await core::await_on(strand_, std::move(work));
+  co_return co_await core::await_on(
+      strand_,
+      [self = shared_from_this(), request = std::move(request)]() -> core::Task<core::Result<std::string>> {
+        co_return self->answer_on_strand(request);
+      });
 }
 
 core::Result<std::string> KademliaDriver::answer_on_strand(const std::string& request) {
@@ -120,11 +120,10 @@ core::Result<std::string> KademliaDriver::answer_on_strand(const std::string& re
 }
 
 core::Task<void> KademliaDriver::set_tunnel(Tunnel* tunnel) {
-  auto work = [self = shared_from_this(), tunnel]() -> core::Task<void> {
+  co_await core::await_on(strand_, [self = shared_from_this(), tunnel]() -> core::Task<void> {
     self->tunnel_ = tunnel;
     co_return;
-  };
-  co_await core::await_on(strand_, std::move(work));
+  });
 }
 
 void KademliaDriver::meet(const std::vector<core::NodeId>& nodes) {

@@ -457,10 +457,10 @@ core::Task<Result<core::Image>> RemoteSongs::cover(core::SongId id, core::Digest
   RecentCovers::Fetch fetch = [this, id, cover, deadline]() -> core::Task<Result<core::Image>> {
     core::Image image;
     for (bool more = true; more && image.bytes.size() <= transfer::kCoverBytesMax;) {
-      auto ask_part = [this, id, offset = image.bytes.size()](const Source& source, core::Deadline by) {
-        return ask_for_cover_part(id, offset, source, by);
-      };
-      auto part = co_await ask_any<PartialCover>(id, deadline, std::move(ask_part));
+      auto part = co_await ask_any<PartialCover>(
+          id, deadline, [this, id, offset = image.bytes.size()](const Source& source, core::Deadline by) {
+            return ask_for_cover_part(id, offset, source, by);
+          });
       if (!part) co_return std::unexpected(std::move(part).error());
       image.content_type = part->image.content_type;
       image.bytes.insert(image.bytes.end(), part->image.bytes.begin(), part->image.bytes.end());
@@ -468,10 +468,10 @@ core::Task<Result<core::Image>> RemoteSongs::cover(core::SongId id, core::Digest
     }
     if (core::sha256(image.bytes) == cover) co_return image;
     // The replicas have different covers, so one of them must send all of it.
-    auto ask_whole = [this, id, cover](const Source& source, core::Deadline by) {
-      return ask_for_cover(id, cover, source, by);
-    };
-    co_return co_await ask_any<core::Image>(id, deadline, std::move(ask_whole));
+    co_return co_await ask_any<core::Image>(id, deadline,
+                                            [this, id, cover](const Source& source, core::Deadline by) {
+                                              return ask_for_cover(id, cover, source, by);
+                                            });
   };
   const auto downloader = downloader_;
   co_return co_await downloader->covers().get(cover, deadline, std::move(fetch));
@@ -497,10 +497,10 @@ core::Task<Result<core::Image>> RemoteSongs::ask_for_cover(core::SongId id, core
 }
 
 core::Task<Result<core::DerivedFacts>> RemoteSongs::facts(core::SongId id, core::Deadline deadline) {
-  auto ask = [this, id](const Source& source, core::Deadline by) {
-    return parts_.replicas.facts(source.contact, id, by);
-  };
-  co_return co_await ask_any<core::DerivedFacts>(id, deadline, std::move(ask));
+  co_return co_await ask_any<core::DerivedFacts>(id, deadline,
+                                                 [this, id](const Source& source, core::Deadline by) {
+                                                   return parts_.replicas.facts(source.contact, id, by);
+                                                 });
 }
 
 }  // namespace kadenza::distributed::streaming

@@ -141,10 +141,9 @@ class UploadRun {
       }
       if (files.empty()) co_return;
       const boost::json::object request{{"songs", ids}, {"full", batch_.report.is_json()}};
-      const auto attempt = [&] {
+      const auto answer = co_await retry_.run([&] {
         return batch_.client.call_json(boost::beast::http::verb::post, "/api/v1/uploads/check", request);
-      };
-      const auto answer = co_await retry_.run(attempt);
+      });
       if (!answer && stops_batch(answer.error().code)) stop(answer.error());
       if (answer && core::json_items(*answer, "songs").size() == ids.size())
         take_confirmed(files, core::json_items(*answer, "songs"));
@@ -185,8 +184,7 @@ class UploadRun {
     };
     for (const FolderGroup& group : groups_) {
       if (&group == groups_.data() || std::ranges::none_of(group.audio, is_new)) continue;
-      const auto attempt = [&] { return planner.plan(group); };
-      const auto plan = co_await retry_.run(attempt);
+      const auto plan = co_await retry_.run([&] { return planner.plan(group); });
       if (plan) claim(*plan);
       if (!plan && stops_batch(plan.error().code)) co_return stop(plan.error());
     }
@@ -219,8 +217,7 @@ class UploadRun {
       if (std::ranges::none_of(group.audio, is_pending)) continue;
       while (jobs_.size() >= kQueuedJobsMax && !retry_.stopped) co_await wait_for_change();
       if (retry_.stopped) break;
-      const auto attempt = [&] { return planner.plan(group); };
-      auto plan = co_await retry_.run(attempt);
+      auto plan = co_await retry_.run([&] { return planner.plan(group); });
       if (plan) {
         take_plan(std::move(*plan));
       } else if (stops_batch(plan.error().code)) {

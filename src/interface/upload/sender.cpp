@@ -55,8 +55,7 @@ core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const Planne
   const std::function<UploadThrottle::Answer()> request = [&] {
     return song.cut ? send_track(details) : batch_.client.upload(*body_, details);
   };
-  const auto attempt = [&] { return throttle_.send(request, began_); };
-  KADENZA_CO_TRY(auto answer, co_await retry_.run(attempt));
+  KADENZA_CO_TRY(auto answer, co_await retry_.run([&] { return throttle_.send(request, began_); }));
   sent_ = sent_ || answer.sent;
   answer.guessed = answer.guessed || song.guessed;
   // This warning recommends --guess, so drop it if that is already set.

@@ -89,8 +89,7 @@ core::Task<std::string> Doctor::signs() {
   facts.capacity = parts_.capacity;
   facts.stored_bytes = parts_.library.songs().used_bytes();
   facts.audio_disk = disk.state;
-  auto read = [this, &facts] { read_files(facts, false); };
-  co_await core::run_on(parts_.blocking, std::move(read));
+  co_await core::run_on(parts_.blocking, [this, &facts] { read_files(facts, false); });
   std::string signs = co_await parts_.folders.signs();
   for (const Finding& finding : diagnose(facts)) {
     if (finding.is_problem())
@@ -132,8 +131,7 @@ core::Task<NodeFacts> Doctor::gather() {
   facts.last_corruption = parts_.library.scrub().status().last_corruption;
   facts.capacity = parts_.capacity;
   facts.stored_bytes = parts_.library.songs().used_bytes();
-  auto read = [this, &facts] { read_files(facts, true); };
-  co_await core::run_on(parts_.blocking, std::move(read));
+  co_await core::run_on(parts_.blocking, [this, &facts] { read_files(facts, true); });
 
   // A new process, because the running one may have been started before the host changed.
   services::media::MediaOptions options;

@@ -415,8 +415,7 @@ void Domain::start(const std::vector<views::BoundAddress>& bound, core::Users& u
 
 core::Task<void> Domain::stop() {
   co_await state_->tasks.stop();
-  auto unmap = [this] { return state_->exposer.unmap(); };
-  co_await core::await_on(state_->tasks.strand(), std::move(unmap));
+  co_await core::await_on(state_->tasks.strand(), [this] { return state_->exposer.unmap(); });
 }
 
 std::vector<std::string> Domain::node_urls() const {

@@ -108,19 +108,17 @@ core::Task<void> PortExposer::keep_mapped() {
     // The node in the same home that had the domain's port may have gone.
     const bool reclaim = now >= reclaim_at && locate().port != external;
     if (reclaim) reclaim_at = now + kReclaimPort;
-    auto renew = [this, reclaim] {
+    const core::Duration next = co_await core::run_on(store_.blocking, [this, reclaim] {
       if (reclaim) mapper_->remove();
       return mapper_->renew();
-    };
-    const core::Duration next = co_await core::run_on(store_.blocking, std::move(renew));
+    });
     renew_at = store_.clock.now() + next;
   }
 }
 
 core::Task<void> PortExposer::unmap() {
   const auto mapper = std::move(mapper_);
-  auto remove = [&mapper] { mapper->remove(); };
-  if (mapper) co_await core::run_on(store_.blocking, std::move(remove));
+  if (mapper) co_await core::run_on(store_.blocking, [&mapper] { mapper->remove(); });
 }
 
 bool PortExposer::is_searching() const {

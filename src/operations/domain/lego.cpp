@@ -147,14 +147,15 @@ core::Task<domain::Outcome<Lego::Issued>> Lego::order(domain::Config config, OnC
   if (domain::has_record_sets(config))
     command.arguments.insert(command.arguments.begin(), {"--domains", "*." + config.name()});
   KADENZA_CO_TRY(const std::string output, co_await run(std::move(command), std::move(on_challenge)));
-  auto read = [this, &config] { return read_certificate(config); };
-  KADENZA_CO_TRY(auto certificate, co_await core::run_on(store_.blocking, std::move(read)));
+  KADENZA_CO_TRY(auto certificate, co_await core::run_on(store_.blocking, [this, &config] {
+                   return read_certificate(config);
+                 }));
   co_return Issued{std::move(certificate), domain::has_failed_deactivation(output)};
 }
 
 core::Task<domain::Outcome<>> Lego::revoke(domain::Certificate certificate) {
-  auto write = [this, &certificate] { return write_certificate(certificate); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(store_.blocking, std::move(write)));
+  KADENZA_CO_TRY_VOID(co_await core::run_on(store_.blocking,
+                                            [this, &certificate] { return write_certificate(certificate); }));
   Run command{
       certificate.name(), certificate.acme_directory(), {"revoke", "--keep", "--reason", kKeyCompromise}, {}};
   OnChallenge none;

@@ -20,8 +20,7 @@ std::shared_ptr<const domain::State> DomainStore::state() {
 
 core::Task<core::Result<void>> DomainStore::write(domain::Write change) {
   const core::Digest before = document.view()->digest;
-  auto work = [this, &change] { return document.write(change); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(blocking, std::move(work)));
+  KADENZA_CO_TRY_VOID(co_await core::run_on(blocking, [this, &change] { return document.write(change); }));
   if (document.view()->digest != before) co_await spread_();
   co_return core::Result<void>();
 }

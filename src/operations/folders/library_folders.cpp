@@ -226,24 +226,22 @@ void LibraryFolders::add_commands(distributed::control::ControlServer& control) 
 }
 
 LibraryFolders::Answer LibraryFolders::call(Method method, boost::json::object params) {
-  auto run = [this, method, &params] { return (this->*method)(std::move(params)); };
-  co_return co_await core::await_on(service_->context().strand, std::move(run));
+  co_return co_await core::await_on(service_->context().strand,
+                                    [this, method, &params] { return (this->*method)(std::move(params)); });
 }
 
 core::Task<void> LibraryFolders::start() {
-  auto run = [this]() -> core::Task<void> {
+  co_await core::await_on(service_->context().strand, [this]() -> core::Task<void> {
     service_->start();
     monitor_.start();
     co_return;
-  };
-  co_await core::await_on(service_->context().strand, std::move(run));
+  });
 }
 
 core::Task<void> LibraryFolders::stop() {
   co_await monitor_.stop();
   co_await trees_.stop();
-  auto run = [this] { return service_->stop(); };
-  co_await core::await_on(service_->context().strand, std::move(run));
+  co_await core::await_on(service_->context().strand, [this] { return service_->stop(); });
 }
 
 core::Task<core::Result<std::string>> LibraryFolders::report() {
@@ -258,7 +256,7 @@ core::Task<void> LibraryFolders::start_scan() {
 }
 
 core::Task<LibraryFolders::SongFiles> LibraryFolders::song_files() {
-  auto collect = [this]() -> core::Task<SongFiles> {
+  co_return co_await core::await_on(service_->context().strand, [this]() -> core::Task<SongFiles> {
     std::vector<std::shared_ptr<folders::SharedFileList>> lists;
     const auto own = service_->select("");
     for (const auto& folder : *own) lists.emplace_back(folder, &folder->state().list);
@@ -276,23 +274,22 @@ core::Task<LibraryFolders::SongFiles> LibraryFolders::song_files() {
       list.reset();
     }
     co_return files;
-  };
-  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+  });
 }
 
 core::Task<bool> LibraryFolders::is_scanning() {
-  auto ask = [this]() -> core::Task<bool> {
+  co_return co_await core::await_on(service_->context().strand, [this]() -> core::Task<bool> {
     const auto all = service_->select("");
     co_return std::ranges::any_of(*all, [](const auto& folder) {
       return folder->progress().state == folders::FolderProgress::State::kScanning;
     });
-  };
-  co_return co_await core::await_on(service_->context().strand, std::move(ask));
+  });
 }
 
 core::Task<std::vector<views::FolderGauges>> LibraryFolders::gauges() {
-  auto collect = [this]() -> core::Task<std::vector<views::FolderGauges>> { co_return monitor_.gauges(); };
-  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+  co_return co_await core::await_on(
+      service_->context().strand,
+      [this]() -> core::Task<std::vector<views::FolderGauges>> { co_return monitor_.gauges(); });
 }
 
 core::Task<std::shared_ptr<const core::Collections>> LibraryFolders::collections() {
@@ -304,12 +301,12 @@ core::Task<FolderFacts> LibraryFolders::check() {
 }
 
 core::Task<std::string> LibraryFolders::signs() {
-  auto collect = [this]() -> core::Task<std::string> { co_return monitor_.signs(); };
-  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+  co_return co_await core::await_on(service_->context().strand,
+                                    [this]() -> core::Task<std::string> { co_return monitor_.signs(); });
 }
 
 core::Task<boost::json::array> LibraryFolders::cards() {
-  auto collect = [this]() -> core::Task<boost::json::array> {
+  co_return co_await core::await_on(service_->context().strand, [this]() -> core::Task<boost::json::array> {
     auto others = co_await service_->others(true);
     auto summaries = co_await monitor_.summaries();
     boost::json::array all;
@@ -334,8 +331,7 @@ core::Task<boost::json::array> LibraryFolders::cards() {
       if (removed) all.back().as_object()["removed"] = true;
     }
     co_return all;
-  };
-  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+  });
 }
 
 core::Result<std::shared_ptr<folders::Folder>> LibraryFolders::own_folder(const std::string& id) const {
@@ -360,56 +356,57 @@ bool LibraryFolders::may_manage(const core::Principal& user, const folders::Fold
 }
 
 core::Task<core::Result<std::string>> LibraryFolders::changes(std::string id, core::Principal by) {
-  auto list = [&]() -> core::Task<core::Result<std::string>> {
-    KADENZA_CO_TRY(const auto folder, own_folder(id));
-    KADENZA_CO_TRY(const auto coverage, co_await folder->coverage(true));
-    auto json = folder_changes_json(folder->state().settings.path, coverage, host_,
-                                    folders::change_versions(folder->state().list->known()));
-    json["can_accept"] = is_owner(by, *folder);
-    co_return boost::json::serialize(json);
-  };
-  co_return co_await core::await_on(service_->context().strand, std::move(list));
+  co_return co_await core::await_on(
+      service_->context().strand, [&]() -> core::Task<core::Result<std::string>> {
+        KADENZA_CO_TRY(const auto folder, own_folder(id));
+        KADENZA_CO_TRY(const auto coverage, co_await folder->coverage(true));
+        auto json = folder_changes_json(folder->state().settings.path, coverage, host_,
+                                        folders::change_versions(folder->state().list->known()));
+        json["can_accept"] = is_owner(by, *folder);
+        co_return boost::json::serialize(json);
+      });
 }
 
 core::Task<core::Result<std::uint64_t>> LibraryFolders::accept_changed(std::string id,
                                                                        std::vector<std::string> paths,
                                                                        std::vector<std::string> versions,
                                                                        core::Principal by) {
-  auto accept = [&]() -> core::Task<core::Result<std::uint64_t>> {
-    KADENZA_CO_TRY(const auto folder, own_folder(id));
-    if (!is_owner(by, *folder)) {
-      co_return core::fail(core::Errc::kForbidden,
-                           core::message("folder_accept_forbidden",
-                                         "Only the folder's owner, {}, can accept changes here. On its host, "
-                                         "“kadenza folder accept PATH” does the same.",
-                                         login_of(folder->state().settings.owner)));
-    }
-    folders::AcceptRequest request;
-    request.scope.insert(paths.begin(), paths.end());
-    request.damaged = folders::AcceptRequest::Damaged::kNo;
-    request.versions.emplace(versions.begin(), versions.end());
-    KADENZA_CO_TRY(const auto plan, co_await service_->accept(id, std::move(request)));
-    co_return plan.paths.size();
-  };
-  co_return co_await core::await_on(service_->context().strand, std::move(accept));
+  co_return co_await core::await_on(
+      service_->context().strand, [&]() -> core::Task<core::Result<std::uint64_t>> {
+        KADENZA_CO_TRY(const auto folder, own_folder(id));
+        if (!is_owner(by, *folder)) {
+          co_return core::fail(
+              core::Errc::kForbidden,
+              core::message("folder_accept_forbidden",
+                            "Only the folder's owner, {}, can accept changes here. On its host, "
+                            "“kadenza folder accept PATH” does the same.",
+                            login_of(folder->state().settings.owner)));
+        }
+        folders::AcceptRequest request;
+        request.scope.insert(paths.begin(), paths.end());
+        request.damaged = folders::AcceptRequest::Damaged::kNo;
+        request.versions.emplace(versions.begin(), versions.end());
+        KADENZA_CO_TRY(const auto plan, co_await service_->accept(id, std::move(request)));
+        co_return plan.paths.size();
+      });
 }
 
 core::Task<core::Result<std::string>> LibraryFolders::controls(std::string id, views::FolderActions actions,
                                                                core::Principal by) {
-  auto run = [&]() -> core::Task<core::Result<std::string>> {
-    KADENZA_CO_TRY(const auto before, own_folder(id));
-    if (!actions.empty() && !may_manage(by, *before)) {
-      co_return core::fail(
-          core::Errc::kForbidden,
-          core::message("folder_owner_only", "Only the folder's owner, {}, can do this here.",
-                        login_of(before->state().settings.owner)));
-    }
-    KADENZA_CO_TRY_VOID(co_await act(id, actions));
-    KADENZA_CO_TRY(const auto after, own_folder(id));  // new settings make a new Folder
-    if (actions.verify) monitor_.restore_tests().request(after);
-    co_return boost::json::serialize(controls_json(*after, by));
-  };
-  co_return co_await core::await_on(service_->context().strand, std::move(run));
+  co_return co_await core::await_on(
+      service_->context().strand, [&]() -> core::Task<core::Result<std::string>> {
+        KADENZA_CO_TRY(const auto before, own_folder(id));
+        if (!actions.empty() && !may_manage(by, *before)) {
+          co_return core::fail(
+              core::Errc::kForbidden,
+              core::message("folder_owner_only", "Only the folder's owner, {}, can do this here.",
+                            login_of(before->state().settings.owner)));
+        }
+        KADENZA_CO_TRY_VOID(co_await act(id, actions));
+        KADENZA_CO_TRY(const auto after, own_folder(id));  // new settings make a new Folder
+        if (actions.verify) monitor_.restore_tests().request(after);
+        co_return boost::json::serialize(controls_json(*after, by));
+      });
 }
 
 core::Task<core::Result<void>> LibraryFolders::act(std::string id, views::FolderActions actions) {
@@ -791,8 +788,8 @@ LibraryFolders::Answer LibraryFolders::read(boost::json::object params) {
     answer["payload"] = std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
     co_return answer;
   }
-  auto encode = [&bytes] { return core::base32_encode(bytes); };
-  const auto text = co_await core::run_on(service_->context().blocking, std::move(encode));
+  const auto text =
+      co_await core::run_on(service_->context().blocking, [&bytes] { return core::base32_encode(bytes); });
   answer["bytes"] = text;
   co_return answer;
 }

@@ -120,8 +120,8 @@ RestoreAnswer cancel_restore(FolderService& service, boost::json::object params)
 using RestoreMethod = RestoreAnswer (*)(FolderService&, boost::json::object);
 
 RestoreAnswer call_restore_method(FolderService& service, RestoreMethod method, boost::json::object params) {
-  auto run = [&] { return method(service, std::move(params)); };
-  co_return co_await core::await_on(service.context().strand, std::move(run));
+  co_return co_await core::await_on(service.context().strand,
+                                    [&] { return method(service, std::move(params)); });
 }
 
 }  // namespace

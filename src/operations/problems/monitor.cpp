@@ -195,8 +195,7 @@ boost::json::object ProblemMonitor::shown(const Problem& problem) const {
 }
 
 core::Task<boost::json::value> ProblemMonitor::findings_json() {
-  auto on_strand = [this] { return check(); };
-  auto checked = co_await core::await_on(background_.strand(), std::move(on_strand));
+  auto checked = co_await core::await_on(background_.strand(), [this] { return check(); });
   boost::json::object answer;
   answer["findings"] = std::move(checked.findings);
   co_return answer;
@@ -208,8 +207,7 @@ core::Task<std::string> ProblemMonitor::findings() {
 }
 
 core::Task<std::string> ProblemMonitor::safety() {
-  auto on_strand = [this] { return check(); };
-  auto checked = co_await core::await_on(background_.strand(), std::move(on_strand));
+  auto checked = co_await core::await_on(background_.strand(), [this] { return check(); });
   auto cards = co_await parts_.folders.cards();
   auto report = safety_report(checked.facts, checked.problems, std::move(cards), parts_.voice.node);
   report["findings"] = std::move(checked.findings);

@@ -29,8 +29,8 @@ core::Task<void> JsonFile::save(boost::json::value content) {
   if (std::exchange(writing_, true)) co_return;
   while (wanted_ != written_) {
     const std::string text = wanted_;
-    auto write = [this, &text] { return core::replace_file(path_, text, 0600); };
-    const auto written = co_await core::run_on(blocking_, std::move(write));
+    const auto written =
+        co_await core::run_on(blocking_, [this, &text] { return core::replace_file(path_, text, 0600); });
     if (!std::exchange(failing_, !written) && !written)
       core::log::warn("cannot save {}: {}", path_.string(), written.error().detail);
     if (!written) break;

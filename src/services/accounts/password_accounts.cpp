@@ -230,8 +230,9 @@ core::Task<core::Result<StoredUser>> PasswordAccounts::verify(std::string name,
         core::Errc::kTooManyRequests,
         core::message("too_many_logins", "Too many logins are in progress. Try again in a few seconds."));
   }
-  auto work = [state, place, name, password, counted] { return state->verify(name, password, counted); };
-  co_return co_await core::run_on(state->hashing, std::move(work));
+  co_return co_await core::run_on(state->hashing, [state, place, name, password, counted] {
+    return state->verify(name, password, counted);
+  });
 }
 
 core::Task<core::Result<core::Session>> PasswordAccounts::open_session_of(StoredUser user,
@@ -318,8 +319,8 @@ core::Task<core::Result<void>> PasswordAccounts::log_out(std::string token, core
   if (!state->book->check(token, hash, state->config.clock->wall_now()))
     co_return core::fail(core::Errc::kUnauthenticated,
                          core::message("session_invalid", "This session is invalid or has expired."));
-  auto work = [state, hash] { return state->book->remove_sessions({hash}); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(state->config.blocking, std::move(work)));
+  KADENZA_CO_TRY_VOID(co_await core::run_on(state->config.blocking,
+                                            [state, hash] { return state->book->remove_sessions({hash}); }));
   const bool replicated = co_await state->book->replicate();
   if (!replicated) receipt.note_unreplicated();
   co_return core::Result<void>();

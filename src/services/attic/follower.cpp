@@ -54,8 +54,8 @@ struct Revision {
 
 core::Task<core::Result<void>> Follower::describe(rules::journal::About about) {
   if (about == about_) co_return core::Result<void>();
-  auto write = [about](blobs::StoreState& store) { return JournalFile::describe(store.path(), about); };
-  KADENZA_CO_TRY_VOID(co_await parts_.on_disk(std::move(write)));
+  KADENZA_CO_TRY_VOID(co_await parts_.on_disk(
+      [about](blobs::StoreState& store) { return JournalFile::describe(store.path(), about); }));
   if (about.purged) versions_.clear();  // in case the folder returns
   about_ = std::move(about);
   co_return core::Result<void>();
@@ -81,8 +81,9 @@ core::Task<core::Result<void>> Follower::follow(bool ask) {
 /// reaches.
 core::Task<core::Result<void>> Follower::repair_files() {
   if (about_.root.empty()) co_return core::Result<void>();  // it has not been described yet
-  auto check = [file = file_](blobs::StoreState& store) { return file->take_loss(store.path()); };
-  KADENZA_CO_TRY(const bool has_lost_lines, co_await parts_.on_disk(std::move(check)));
+  KADENZA_CO_TRY(const bool has_lost_lines, co_await parts_.on_disk([file = file_](blobs::StoreState& store) {
+    return file->take_loss(store.path());
+  }));
   if (has_lost_lines) {
     core::log::warn("the journal of the folder {} has lost lines; writing them again", about_.id);
     reread_list();
@@ -91,10 +92,8 @@ core::Task<core::Result<void>> Follower::repair_files() {
     if (const auto reach = is_listed ? listed_from : now; reach > about_.began)
       about_.lost = std::max(about_.lost, reach);
   }
-  auto write = [about = about_](blobs::StoreState& store) {
-    return JournalFile::describe(store.path(), about);
-  };
-  co_return co_await parts_.on_disk(std::move(write));
+  co_return co_await parts_.on_disk(
+      [about = about_](blobs::StoreState& store) { return JournalFile::describe(store.path(), about); });
 }
 
 void Follower::reread_list() {
@@ -155,10 +154,9 @@ core::Task<core::Result<void>> Follower::add(std::vector<Version> lines, bool ar
     std::erase_if(lines, is_purged);
   }
   if (lines.empty() || about_.purged) co_return core::Result<void>();
-  auto append = [file = file_, lines = std::move(lines)](blobs::StoreState& store) {
+  co_return co_await parts_.on_disk([file = file_, lines = std::move(lines)](blobs::StoreState& store) {
     return file->append(store.path(), lines);
-  };
-  co_return co_await parts_.on_disk(std::move(append));
+  });
 }
 
 core::Task<core::Result<void>> Follower::revise(bool tidy) {

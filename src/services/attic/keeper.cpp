@@ -101,8 +101,8 @@ void Keeper::start() {
 
 Task<void> Keeper::stop() {
   co_await background_.stop();
-  auto save = [this] { return save_at_stop(); };
-  (void)co_await core::await_on(parts_.strand, std::move(save));  // otherwise files stay a little longer
+  (void)co_await core::await_on(parts_.strand,
+                                [this] { return save_at_stop(); });  // otherwise files stay a little longer
 }
 
 Task<Result<void>> Keeper::save_at_stop() {
@@ -169,13 +169,13 @@ Task<void> Keeper::run_trimming() {
     running_time_ += kTrimPeriod;
     if (!has_files()) shortage_ = {};
     if (!has_files() || !core::is_writable(parts_.blobs.status().state)) continue;
-    auto work = [loaded = store_, now = running_time_, days = parts_.lifetime_days,
-                 shortage = shortage_](StoreState& store) mutable -> Result<Shortage> {
-      if (loaded.lock().get() != &store) return Shortage();
-      trim(store, now, days, shortage);
-      return shortage;
-    };
-    const auto after = co_await parts_.on_disk(std::move(work));  // a failed disk is reported elsewhere
+    const auto after =
+        co_await parts_.on_disk([loaded = store_, now = running_time_, days = parts_.lifetime_days,
+                                 shortage = shortage_](StoreState& store) mutable -> Result<Shortage> {
+          if (loaded.lock().get() != &store) return Shortage();
+          trim(store, now, days, shortage);
+          return shortage;
+        });  // a failed disk is reported elsewhere
     shortage_ = after.value_or(Shortage());
   }
 }
@@ -242,10 +242,9 @@ Task<Result<void>> Keeper::settle_arrivals(Attic::Files arrivals) {
   KADENZA_CO_TRY(auto unnamed, co_await keep_named(std::move(arrivals)));
   KADENZA_CO_TRY_VOID(co_await add_released(unnamed));
   KADENZA_CO_TRY(auto unknown, co_await keep_named(std::move(unnamed)));
-  auto remove = [files = std::move(unknown)](StoreState& store) {
+  co_return co_await parts_.on_disk([files = std::move(unknown)](StoreState& store) {
     return remove_files(store, files, "in_no_journal");
-  };
-  co_return co_await parts_.on_disk(std::move(remove));
+  });
 }
 
 /// A file may have come and gone while its list was out of reach, or its line may be damaged. Its hold has
@@ -287,11 +286,10 @@ Task<Result<void>> Keeper::note_evictions() {
     KADENZA_CO_TRY(auto about, co_await parts_.on_disk(std::move(work)));
     KADENZA_CO_TRY_VOID(co_await follower.describe(std::move(about)));
   }
-  auto forget = [evictions](StoreState& store) -> Result<void> {
+  co_return co_await parts_.on_disk([evictions](StoreState& store) -> Result<void> {
     store.attic().forget_evicted(evictions->files);
     return {};
-  };
-  co_return co_await parts_.on_disk(std::move(forget));
+  });
 }
 
 Task<Result<void>> Keeper::tidy() {
@@ -304,11 +302,10 @@ Task<Result<void>> Keeper::tidy() {
 
 Task<Result<void>> Keeper::save_running_time(Shortage shortage) {
   if (!has_files()) co_return Result<void>();
-  auto save = [time = running_time_, shortage](StoreState& store) -> Result<void> {
+  co_return co_await parts_.on_disk([time = running_time_, shortage](StoreState& store) -> Result<void> {
     if (shortage.since) KADENZA_TRY_VOID(write_seconds(attic_file(store, kShortageFile), *shortage.since));
     return write_seconds(attic_file(store, kRunningTimeFile), time);
-  };
-  co_return co_await parts_.on_disk(std::move(save));
+  });
 }
 
 Task<Result<Keeper::Usage>> Keeper::usage(std::string folder, Purge purge) {

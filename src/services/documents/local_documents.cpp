@@ -66,16 +66,15 @@ void put_in(Connection& connection, const core::DocumentId& id, const Revision& 
 }  // namespace
 
 core::Task<Result<DocumentStore::State>> LocalDocuments::find(core::DocumentId id) {
-  auto work = [this, id] {
+  co_return co_await core::run_on(blocking_, [this, id] {
     return database_.read(
         [&](Connection& connection) -> Result<State> { return find_in(connection, id, snapshots_); });
-  };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  });
 }
 
 core::Task<Result<void>> LocalDocuments::update(core::DocumentId id, Change change) {
-  auto work = [this, id, change = std::move(change)] { return update_now(id, change); };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  co_return co_await core::run_on(blocking_,
+                                  [this, id, change = std::move(change)] { return update_now(id, change); });
 }
 
 Result<void> LocalDocuments::update_now(const core::DocumentId& id, const Change& change) {
@@ -137,7 +136,7 @@ Result<bool> LocalDocuments::reconcile_one(const core::DocumentId& id) {
 
 core::Task<Result<std::vector<DocumentStore::Stored>>> LocalDocuments::page(
     std::optional<core::DocumentId> after, std::size_t limit) {
-  auto work = [this, after, limit] {
+  co_return co_await core::run_on(blocking_, [this, after, limit] {
     return database_.read([&](Connection& connection) -> Result<std::vector<Stored>> {
       std::vector<Stored> page;
       Query query(
@@ -150,8 +149,7 @@ core::Task<Result<std::vector<DocumentStore::Stored>>> LocalDocuments::page(
       }
       return page;
     });
-  };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  });
 }
 
 }  // namespace kadenza::services::documents

@@ -143,8 +143,8 @@ Task<Result<void>> TreeCache::read_tree(std::shared_ptr<Folder> folder) {
     KADENZA_CO_TRY(folder->is_complete,
                    co_await file_lists::visit_files(parts_.documents, folder->id, std::move(add), deadline));
     const auto encoding = core::json_text(file_lists::options_in(index.document), "encoding");
-    auto sort = [&] { return std::make_shared<const Layout>(std::move(files).finish(encoding)); };
-    folder->layout = co_await core::run_on(parts_.blocking, std::move(sort));
+    folder->layout = co_await core::run_on(
+        parts_.blocking, [&] { return std::make_shared<const Layout>(std::move(files).finish(encoding)); });
     folder->index = std::move(index.document.fields);
     folder->read = now;
     folder->catalogue_version.reset();
@@ -164,11 +164,10 @@ Task<Result<void>> TreeCache::read_tree(std::shared_ptr<Folder> folder) {
       looked_up = co_await parts_.library.lookup(request, deadline);
     }
     KADENZA_CO_TRY(const auto found, std::move(looked_up));
-    auto add = [&] { builder.add(found.songs); };
-    co_await core::run_on(parts_.blocking, std::move(add));
+    co_await core::run_on(parts_.blocking, [&] { builder.add(found.songs); });
   }
-  auto finish = [&] { return std::make_shared<core::FolderTree>(std::move(builder).finish()); };
-  auto tree = co_await core::run_on(parts_.blocking, std::move(finish));
+  auto tree = co_await core::run_on(
+      parts_.blocking, [&] { return std::make_shared<core::FolderTree>(std::move(builder).finish()); });
   tree->folder = folder->shown;
   tree->built = parts_.clock.wall_now();
   tree->partial = !folder->is_complete || lacks_songs;
@@ -178,33 +177,33 @@ Task<Result<void>> TreeCache::read_tree(std::shared_ptr<Folder> folder) {
 }
 
 Task<Result<std::vector<core::BrowsableFolder>>> TreeCache::folders(core::Deadline deadline) {
-  auto list = [this, deadline]() -> Task<Result<std::vector<core::BrowsableFolder>>> {
-    KADENZA_CO_TRY_VOID(co_await keep_folders_fresh(deadline));
-    std::vector<core::BrowsableFolder> shown;
-    shown.reserve(folders_.size());
-    for (const auto& entry : folders_) shown.push_back(entry.second->shown);
-    std::ranges::stable_sort(shown, {}, [](const auto& one) { return core::lower_ascii(one.name); });
-    co_return shown;
-  };
-  return core::await_on(parts_.strand, std::move(list));
+  return core::await_on(
+      parts_.strand, [this, deadline]() -> Task<Result<std::vector<core::BrowsableFolder>>> {
+        KADENZA_CO_TRY_VOID(co_await keep_folders_fresh(deadline));
+        std::vector<core::BrowsableFolder> shown;
+        shown.reserve(folders_.size());
+        for (const auto& entry : folders_) shown.push_back(entry.second->shown);
+        std::ranges::stable_sort(shown, {}, [](const auto& one) { return core::lower_ascii(one.name); });
+        co_return shown;
+      });
 }
 
 Task<Result<std::shared_ptr<const core::FolderTree>>> TreeCache::tree(std::uint32_t number,
                                                                       core::Deadline deadline) {
-  auto find = [this, number, deadline]() -> Task<Result<std::shared_ptr<const core::FolderTree>>> {
-    KADENZA_CO_TRY_VOID(co_await keep_folders_fresh(deadline));
-    const auto found = folders_.find(number);
-    if (found == folders_.end()) {
-      // Only a complete list proves that the folder is gone.
-      KADENZA_CO_TRY_VOID(co_await file_lists::listed_folders(parts_.documents, deadline, false));
-      co_return core::no_such_directory();
-    }
-    const auto folder = found->second;
-    Work work = [this, folder] { return read_tree(folder); };
-    KADENZA_CO_TRY_VOID(co_await keep_fresh(folder->refresh, std::move(work), deadline));
-    co_return folder->tree;
-  };
-  return core::await_on(parts_.strand, std::move(find));
+  return core::await_on(
+      parts_.strand, [this, number, deadline]() -> Task<Result<std::shared_ptr<const core::FolderTree>>> {
+        KADENZA_CO_TRY_VOID(co_await keep_folders_fresh(deadline));
+        const auto found = folders_.find(number);
+        if (found == folders_.end()) {
+          // Only a complete list proves that the folder is gone.
+          KADENZA_CO_TRY_VOID(co_await file_lists::listed_folders(parts_.documents, deadline, false));
+          co_return core::no_such_directory();
+        }
+        const auto folder = found->second;
+        Work work = [this, folder] { return read_tree(folder); };
+        KADENZA_CO_TRY_VOID(co_await keep_fresh(folder->refresh, std::move(work), deadline));
+        co_return folder->tree;
+      });
 }
 
 }  // namespace kadenza::services::folder_trees

@@ -440,8 +440,8 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
 }
 
 Task<Result<void>> FolderService::save(std::vector<FolderSettings> registry) {
-  auto write = [&] { return save_registry(context_.directory / "folders.json", registry); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(context_.blocking, std::move(write)));
+  KADENZA_CO_TRY_VOID(co_await core::run_on(
+      context_.blocking, [&] { return save_registry(context_.directory / "folders.json", registry); }));
   registry_ = std::move(registry);
   co_return Result<void>();
 }
@@ -576,8 +576,7 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   const bool is_taken_over = state.taken_over || (reader && reader->has_value());
   if (state.settings.browsable && !is_taken_over)
     KADENZA_CO_TRY_VOID(co_await set_browsable(context_, state.settings.id, false));
-  auto clear = [&state] { state.cache.clear(); };
-  co_await core::run_on(context_.blocking, std::move(clear));
+  co_await core::run_on(context_.blocking, [&state] { state.cache.clear(); });
   KADENZA_CO_TRY_VOID(co_await state.list.load());
   if (!state.list.is_complete()) co_return incomplete_list();
   KADENZA_CO_TRY_VOID(co_await state.list.save());

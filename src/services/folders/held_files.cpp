@@ -129,8 +129,8 @@ Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, rule
   KADENZA_CO_TRY(const auto opened,
                  co_await context.referenced_songs.open(folder.file(path), folder.settings.owner,
                                                         context.clock.now() + kHashTimeout));
-  auto look = [&] { return rules::scanning::regular_file_stamp(folder.absolute(path)); };
-  const auto now = co_await core::run_on(context.disk, std::move(look));
+  const auto now = co_await core::run_on(
+      context.disk, [&] { return rules::scanning::regular_file_stamp(folder.absolute(path)); });
   if (now != stamp)
     co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
   co_return opened->audio();
@@ -279,8 +279,8 @@ Task<void> hold_before_overwrite(FolderState& folder, std::string path, core::Di
 Task<void> hold_listed_files(const Context& context) {
   const auto marker = context.directory / "held";
   std::error_code ignored;
-  auto look = [&] { return std::filesystem::exists(marker, ignored); };
-  bool done = co_await core::run_on(context.blocking, std::move(look));
+  bool done =
+      co_await core::run_on(context.blocking, [&] { return std::filesystem::exists(marker, ignored); });
   for (auto delay = kListRetry.first; !done; delay = kListRetry.next(delay)) {
     while (!context.referenced_songs.has_holds())
       co_await context.timers.sleep_until(context.clock.now() + kListRetry.first);
@@ -288,12 +288,10 @@ Task<void> hold_listed_files(const Context& context) {
     done = folders.has_value();
     if (!done) co_await context.timers.sleep_until(context.clock.now() + delay);
     if (folders.value_or(0) == 0) continue;
-    auto write = [&] {
+    (void)co_await core::run_on(context.blocking, [&] {
       std::filesystem::create_directory(context.directory, ignored);
       return core::replace_file(marker, "", 0600);
-    };
-    (void)co_await core::run_on(context.blocking,
-                                std::move(write));  // without it, the next start looks again
+    });  // without it, the next start looks again
   }
   context.on_held();
 }

@@ -132,14 +132,13 @@ struct Analyser::State {
 };
 
 core::Task<core::Result<Analyser::State::Stored>> Analyser::State::load(core::SongId id) {
-  auto work = [this, id]() -> core::Result<Stored> {
+  co_return co_await core::run_on(parts.blocking, [this, id]() -> core::Result<Stored> {
     KADENZA_TRY(auto record, parts.records.get(id));
     if (!record || record->song.attachment) return core::fail(Errc::kNotFound);
     auto facts = parts.records.facts(id).value_or(std::nullopt);
     if (facts && facts->damaged) facts.reset();
     return Stored{std::move(record->song), std::move(facts)};
-  };
-  co_return co_await core::run_on(parts.blocking, std::move(work));
+  });
 }
 
 /// True when the song has its facts; false when it must be tried again later.
@@ -152,8 +151,7 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
   // Outside `computing`, because the other node may be waiting for this one too.
   if (auto* others = peers.load(); others != nullptr && !facts && !stopping) {
     // In a coroutine of its own, which unlike run() ends with an exception when it is cancelled.
-    auto delegate = [&] { return others->delegate(stored->song); };
-    facts = co_await core::await_on(strand, std::move(delegate));
+    facts = co_await core::await_on(strand, [&] { return others->delegate(stored->song); });
   }
   auto finishing = facts ? store(stored->song, *facts) : compute(id);
   const auto outcome = co_await std::move(finishing);
@@ -167,8 +165,7 @@ core::Task<bool> Analyser::State::add_sound(const core::Song& song) {
   auto vector = co_await stored_sound(core::sound_key(song));
   if (vector) co_return true;
   if (auto* others = peers.load(); others != nullptr && !stopping) {
-    auto ask = [&] { return others->sound(song); };
-    vector = co_await core::await_on(strand, std::move(ask));
+    vector = co_await core::await_on(strand, [&] { return others->sound(song); });
   }
   auto finishing = vector ? store_sound(song, *vector) : compute_sound(song);
   const auto outcome = co_await std::move(finishing);
@@ -180,14 +177,14 @@ core::Task<bool> Analyser::State::add_sound(const core::Song& song) {
 }
 
 core::Task<std::optional<core::SoundVector>> Analyser::State::stored_sound(core::SoundKey key) {
-  auto work = [&] { return sounds.find(key); };
-  co_return co_await core::run_on(parts.blocking, std::move(work));
+  co_return co_await core::run_on(parts.blocking, [&] { return sounds.find(key); });
 }
 
 core::Task<Analyser::State::Outcome> Analyser::State::store_sound(const core::Song& song,
                                                                   core::SoundVector vector) {
-  auto work = [&] { return sounds.put({core::sound_key(song), vector}) ? Outcome::kDone : Outcome::kFailed; };
-  co_return co_await core::run_on(parts.blocking, std::move(work));
+  co_return co_await core::run_on(parts.blocking, [&] {
+    return sounds.put({core::sound_key(song), vector}) ? Outcome::kDone : Outcome::kFailed;
+  });
 }
 
 core::Task<Analyser::State::Outcome> Analyser::State::compute_sound(const core::Song& song) {
@@ -196,8 +193,7 @@ core::Task<Analyser::State::Outcome> Analyser::State::compute_sound(const core::
   if (!turn) co_return Outcome::kFailed;
   const auto known = co_await stored_sound(core::sound_key(song));
   if (known) co_return Outcome::kDone;
-  auto open = [&] { return parts.open_audio(song.audio); };
-  const auto file = co_await core::run_on(parts.blocking, std::move(open));
+  const auto file = co_await core::run_on(parts.blocking, [&] { return parts.open_audio(song.audio); });
   if (stopping || !file) co_return Outcome::kFileUnavailable;
   core::log::debug("decoding song {} for its sound", name_in_log(song));
   const auto analysis = co_await parts.media.analyse(file->get(), core::Deadline::max());
@@ -210,8 +206,7 @@ core::Task<Analyser::State::Outcome> Analyser::State::compute_sound(const core::
 
 core::Task<std::optional<core::DerivedFacts>> Analyser::State::cached(std::optional<core::Digest> recording) {
   if (!recording) co_return std::nullopt;
-  auto work = [&] { return cache.find(*recording); };
-  co_return co_await core::run_on(parts.blocking, std::move(work));
+  co_return co_await core::run_on(parts.blocking, [&] { return cache.find(*recording); });
 }
 
 core::Task<std::optional<core::Digest>> Analyser::State::recording_of(const core::Song& song,
@@ -223,8 +218,7 @@ core::Task<std::optional<core::Digest>> Analyser::State::recording_of(const core
   const std::string no_uploader;
   const auto probe = co_await parts.media.probe(file.get(), no_uploader, core::Deadline::max());
   if (!probe) co_return std::nullopt;
-  auto hash = [&] { return recording_key(*probe, file); };
-  co_return co_await core::run_on(parts.blocking, std::move(hash));
+  co_return co_await core::run_on(parts.blocking, [&] { return recording_key(*probe, file); });
 }
 
 core::Task<core::Result<core::DerivedFacts>> Analyser::State::find_or_decode(const core::Song& song,
@@ -232,15 +226,13 @@ core::Task<core::Result<core::DerivedFacts>> Analyser::State::find_or_decode(con
   std::optional<core::Digest> recording;
   core::Result<blobs::FileVersion> version;
   if (song.properties.duration > kCachedDurationMin) {
-    auto look = [&] { return blobs::FileVersion::of(file); };
-    version = co_await core::run_on(parts.blocking, std::move(look));
+    version = co_await core::run_on(parts.blocking, [&] { return blobs::FileVersion::of(file); });
     if (version) recording = co_await recording_of(song, file, *version);
   }
   auto facts = co_await cached(recording);
   if (facts) co_return std::move(*facts);
   if (auto* others = peers.load(); others != nullptr && !stopping) {
-    auto find = [&] { return others->find(song, recording); };
-    facts = co_await core::await_on(strand, std::move(find));
+    facts = co_await core::await_on(strand, [&] { return others->find(song, recording); });
   }
   if (stopping) co_return core::fail(Errc::kCancelled);
   if (!facts) {
@@ -268,8 +260,7 @@ core::Task<Analyser::State::Outcome> Analyser::State::compute(core::SongId id) {
   if (!stored) co_return Outcome::kFileUnavailable;
   if (stored->facts) co_return Outcome::kDone;
   const core::Song& song = stored->song;
-  auto open = [&] { return parts.open_audio(song.audio); };
-  const auto blob = co_await core::run_on(parts.blocking, std::move(open));
+  const auto blob = co_await core::run_on(parts.blocking, [&] { return parts.open_audio(song.audio); });
   if (stopping || (!blob && blob.error().code == Errc::kUnavailable)) co_return Outcome::kFileUnavailable;
   core::Result<core::DerivedFacts> facts;
   if (blob) {
@@ -298,14 +289,13 @@ core::Task<Analyser::State::Outcome> Analyser::State::compute(core::SongId id) {
 
 core::Task<Analyser::State::Outcome> Analyser::State::store(const core::Song& song,
                                                             const core::DerivedFacts& facts) {
-  auto work = [&] {
+  const auto stored = co_await core::run_on(parts.blocking, [&] {
     return parts.database.write([&](catalogue::Transaction& transaction) -> core::Result<void> {
       KADENZA_TRY(const auto record, parts.records.get(transaction, song.id));
       if (!record || record->song.audio != song.audio) return core::fail(Errc::kNotFound);
       return parts.records.put_facts(transaction, song.id, facts);
     });
-  };
-  const auto stored = co_await core::run_on(parts.blocking, std::move(work));
+  });
   // Its file was deleted meanwhile, or replaced by one that has its own place in the queue.
   if (!stored && stored.error().code == Errc::kNotFound) co_return Outcome::kDone;
   if (!stored)
@@ -372,8 +362,7 @@ core::Task<void> Analyser::State::run() {
   }
   while (!stopping) {
     notified = false;
-    auto find = [this] { return next_batch(); };
-    const auto ids = co_await core::run_on(parts.blocking, find);
+    const auto ids = co_await core::run_on(parts.blocking, [this] { return next_batch(); });
     if (!ids) {
       co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
       continue;
@@ -480,8 +469,7 @@ core::Task<void> Analyser::State::stop() {
 }
 
 core::Task<void> Analyser::stop() {
-  auto stopping = [state = state_] { return state->stop(); };
-  co_await core::await_on(state_->strand, std::move(stopping));
+  co_await core::await_on(state_->strand, [state = state_] { return state->stop(); });
 }
 
 }  // namespace kadenza::services::library

@@ -297,11 +297,10 @@ core::Task<core::Result<core::LibraryHealth>> check_health(RowStore& rows, std::
   KADENZA_CO_TRY(auto listed, co_await list_catalogue(rows, sequence));
   auto nodes = co_await list_nodes();
   KADENZA_CO_TRY(auto changed, co_await list_catalogue(rows, sequence));
-  auto count = [&] {
+  auto health = co_await core::run_on(std::move(blocking), [&] {
     ignore_superseded(listed, std::move(changed), nodes);
     return health_of(std::move(listed), nodes, replicas);
-  };
-  auto health = co_await core::run_on(std::move(blocking), count);
+  });
   KADENZA_CO_TRY_VOID(co_await fill_in_names(rows, health.lost));
   KADENZA_CO_TRY_VOID(co_await fill_in_names(rows, health.unavailable));
   for (auto& node : health.nodes) {

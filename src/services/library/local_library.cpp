@@ -232,8 +232,7 @@ documents::DocumentStore& LocalLibrary::documents() {
 }
 
 core::Task<void> LocalLibrary::stop() {
-  auto stop_recovery = [this] { parts_->recovery.stop(); };
-  co_await core::run_on(parts_->options.blocking, std::move(stop_recovery));
+  co_await core::run_on(parts_->options.blocking, [this] { parts_->recovery.stop(); });
   co_await parts_->maintenance.stop();
   co_await parts_->analyser.stop();
   // Otherwise the first searches after the next start would be partial.
@@ -306,22 +305,24 @@ core::Task<Result<std::unique_ptr<core::Upload>>> LocalLibrary::start_upload(
 
 core::Task<Result<core::Song>> LocalLibrary::known_upload(core::Digest audio, core::TagOverrides overrides,
                                                           core::Deadline deadline) {
-  auto work = [this, audio, overrides = std::move(overrides)]() -> Result<core::Song> {
-    KADENZA_TRY(auto song, parts_->catalogue.song_of(audio, overrides));
-    // Only an upload that is really sent protects the track from its folder's prune.
-    if (!song.removed && is_scanned_track(song))
-      return core::fail(Errc::kNotFound, "this file is kept only for a library folder");
-    return song;
-  };
-  co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lookups, deadline,
+                             [this, audio, overrides = std::move(overrides)]() -> Result<core::Song> {
+                               KADENZA_TRY(auto song, parts_->catalogue.song_of(audio, overrides));
+                               // Only an upload that is really sent protects the track from its folder's
+                               // prune.
+                               if (!song.removed && is_scanned_track(song))
+                                 return core::fail(Errc::kNotFound,
+                                                   "this file is kept only for a library folder");
+                               return song;
+                             });
 }
 
 core::Task<Result<core::Song>> LocalLibrary::find_uploaded(core::Digest audio, core::TagOverrides overrides,
                                                            core::Deadline deadline) {
   auto song = co_await known_upload(audio, std::move(overrides), deadline);
   if (!song || song->removed) co_return song;
-  auto look = [this, audio] { return parts_->folder_files.is_reference(audio); };
-  const bool by_reference = co_await core::run_on(parts_->options.audio, std::move(look));
+  const bool by_reference = co_await core::run_on(
+      parts_->options.audio, [this, audio] { return parts_->folder_files.is_reference(audio); });
   if (by_reference) co_return core::fail(Errc::kNotFound, "only a library folder has this file");
   const bool whole = co_await has_whole_copy(parts_->song_store, *song, *parts_->options.clock, deadline);
   if (!whole) co_return core::fail(Errc::kNotFound, "the stored copy of this song is incomplete");
@@ -344,29 +345,30 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open
       open_blobs.erase(record->song.audio);
     }
   }
-  auto work = [this, id, audio, range]() -> Result<std::unique_ptr<core::AudioStream>> {
-    const auto erasures = open_blobs.erasures();
-    auto held = record(id);
-    if (!held && held.error().code == Errc::kNotFound) {
-      if (const auto row = rows.song(id); row && row->missing) return std::unexpected(missing_song_error());
-    }
-    KADENZA_TRY(auto found, std::move(held));
-    if (found->song.audio != audio.value_or(found->song.audio)) {
-      return core::fail(Errc::kNotFound, "the song has different audio on this node");
-    }
-    if (folder_files.is_reference(found->song.audio)) {
-      KADENZA_TRY_VOID(check_inside(range, found->song.size));
-      return folder_files.stream(std::move(found), range);
-    }
-    auto opened = blobs.open_blob(found->song.audio);
-    if (!opened) {
-      if (opened.error().code == Errc::kNotFound) song_store.note_rotten(id);
-      return std::unexpected(std::move(opened).error());
-    }
-    if (!opened->may_hang()) open_blobs.put_if_current(erasures, found->song.audio, *opened);
-    return stream(std::move(found), std::move(*opened), range);
-  };
-  co_return co_await core::run_on(audio_waiters(), std::move(work));
+  co_return co_await core::run_on(
+      audio_waiters(), [this, id, audio, range]() -> Result<std::unique_ptr<core::AudioStream>> {
+        const auto erasures = open_blobs.erasures();
+        auto held = record(id);
+        if (!held && held.error().code == Errc::kNotFound) {
+          if (const auto row = rows.song(id); row && row->missing)
+            return std::unexpected(missing_song_error());
+        }
+        KADENZA_TRY(auto found, std::move(held));
+        if (found->song.audio != audio.value_or(found->song.audio)) {
+          return core::fail(Errc::kNotFound, "the song has different audio on this node");
+        }
+        if (folder_files.is_reference(found->song.audio)) {
+          KADENZA_TRY_VOID(check_inside(range, found->song.size));
+          return folder_files.stream(std::move(found), range);
+        }
+        auto opened = blobs.open_blob(found->song.audio);
+        if (!opened) {
+          if (opened.error().code == Errc::kNotFound) song_store.note_rotten(id);
+          return std::unexpected(std::move(opened).error());
+        }
+        if (!opened->may_hang()) open_blobs.put_if_current(erasures, found->song.audio, *opened);
+        return stream(std::move(found), std::move(*opened), range);
+      });
 }
 
 core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::open(core::SongId id, core::Digest audio,
@@ -381,15 +383,17 @@ core::Task<Result<core::Image>> LocalLibrary::cover(core::SongId id, std::uint32
   const auto stored = found.cover;
   if (!stored)
     co_return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
-  auto original = [this, found, picture = *stored] { return read_cover(parts_->song_store, found, picture); };
-  co_return co_await scaled_cover(*stored, pixels, deadline, std::move(original));
+  co_return co_await scaled_cover(*stored, pixels, deadline, [this, found, picture = *stored] {
+    return read_cover(parts_->song_store, found, picture);
+  });
 }
 
 core::Task<Result<core::Image>> LocalLibrary::artist_picture(core::ArtistId id, std::uint32_t pixels,
                                                              core::Deadline deadline) {
   KADENZA_CO_TRY(const auto picture, co_await core::find_artist_picture(*this, id, deadline));
-  auto original = [this, picture] { return read_cover(parts_->song_store, core::Song(), picture); };
-  co_return co_await scaled_cover(picture, pixels, deadline, std::move(original));
+  co_return co_await scaled_cover(picture, pixels, deadline, [this, picture] {
+    return read_cover(parts_->song_store, core::Song(), picture);
+  });
 }
 
 core::Task<Result<core::Image>> LocalLibrary::scaled_cover(
@@ -422,14 +426,16 @@ core::Task<Result<core::SearchResults>> LocalLibrary::search(core::SearchRequest
 
 core::Task<Result<core::Page<core::Song>>> LocalLibrary::songs(core::SongListRequest request,
                                                                core::Deadline deadline) {
-  auto work = [this, request = std::move(request)] { return parts_->catalogue.songs(request); };
-  co_return co_await in_turn(*parts_, parts_->lists, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lists, deadline, [this, request = std::move(request)] {
+    return parts_->catalogue.songs(request);
+  });
 }
 
 core::Task<Result<core::Page<core::Album>>> LocalLibrary::albums(core::AlbumListRequest request,
                                                                  core::Deadline deadline) {
-  auto work = [this, request = std::move(request)] { return parts_->catalogue.albums(request); };
-  co_return co_await in_turn(*parts_, parts_->lists, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lists, deadline, [this, request = std::move(request)] {
+    return parts_->catalogue.albums(request);
+  });
 }
 
 core::Task<Result<core::AlbumDetail>> LocalLibrary::album(core::AlbumId id, core::Deadline deadline) {
@@ -439,8 +445,8 @@ core::Task<Result<core::AlbumDetail>> LocalLibrary::album(core::AlbumId id, core
 
 core::Task<Result<core::Page<core::Artist>>> LocalLibrary::artists(core::PageRequest page,
                                                                    core::Deadline deadline) {
-  auto work = [this, page = std::move(page)] { return parts_->catalogue.artists(page); };
-  co_return co_await in_turn(*parts_, parts_->lists, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lists, deadline,
+                             [this, page = std::move(page)] { return parts_->catalogue.artists(page); });
 }
 
 core::Task<Result<core::ArtistDetail>> LocalLibrary::artist(core::ArtistId id, core::Deadline deadline) {
@@ -450,30 +456,32 @@ core::Task<Result<core::ArtistDetail>> LocalLibrary::artist(core::ArtistId id, c
 
 core::Task<Result<core::Page<core::Genre>>> LocalLibrary::genres(core::PageRequest page,
                                                                  core::Deadline deadline) {
-  auto work = [this, page = std::move(page)] { return parts_->catalogue.genres(page); };
-  co_return co_await in_turn(*parts_, parts_->lists, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lists, deadline,
+                             [this, page = std::move(page)] { return parts_->catalogue.genres(page); });
 }
 
 core::Task<Result<core::LookupResult>> LocalLibrary::lookup(core::LookupRequest request,
                                                             core::Deadline deadline) {
-  auto work = [this, request = std::move(request), deadline]() -> Result<core::LookupResult> {
-    KADENZA_TRY_VOID(parts_->in_time(deadline));
-    return parts_->catalogue.lookup(request);
-  };
-  co_return co_await core::run_on(parts_->options.blocking, std::move(work));
+  co_return co_await core::run_on(
+      parts_->options.blocking,
+      [this, request = std::move(request), deadline]() -> Result<core::LookupResult> {
+        KADENZA_TRY_VOID(parts_->in_time(deadline));
+        return parts_->catalogue.lookup(request);
+      });
 }
 
 core::Task<Result<core::SongChanges>> LocalLibrary::song_changes(std::uint64_t after, std::size_t limit,
                                                                  core::Deadline deadline) {
-  auto work = [this, after, limit, deadline]() -> Result<core::SongChanges> {
-    KADENZA_TRY_VOID(parts_->in_time(deadline));
-    KADENZA_TRY(auto rows, parts_->catalogue.changes(after, limit));
-    core::SongChanges changes{std::move(rows.removed.songs), {}, rows.last};
-    changes.written.reserve(rows.songs.size());
-    for (auto& row : rows.songs) changes.written.push_back({row.position, std::move(row.item)});
-    return changes;
-  };
-  co_return co_await core::run_on(parts_->options.blocking, std::move(work));
+  co_return co_await core::run_on(parts_->options.blocking,
+                                  [this, after, limit, deadline]() -> Result<core::SongChanges> {
+                                    KADENZA_TRY_VOID(parts_->in_time(deadline));
+                                    KADENZA_TRY(auto rows, parts_->catalogue.changes(after, limit));
+                                    core::SongChanges changes{std::move(rows.removed.songs), {}, rows.last};
+                                    changes.written.reserve(rows.songs.size());
+                                    for (auto& row : rows.songs)
+                                      changes.written.push_back({row.position, std::move(row.item)});
+                                    return changes;
+                                  });
 }
 
 core::Task<Result<core::Image>> LocalLibrary::collage(std::array<core::Image, core::kCollageTiles> tiles,
@@ -496,25 +504,26 @@ core::Task<Result<core::LibraryTotals>> LocalLibrary::totals(core::Deadline dead
 }
 
 core::Task<Result<std::shared_ptr<const core::Groups>>> LocalLibrary::groups(core::Deadline deadline) {
-  auto work = [this] { return parts_->catalogue.groups(); };
-  co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lookups, deadline,
+                             [this] { return parts_->catalogue.groups(); });
 }
 
 core::Task<Result<core::AlbumDetail>> LocalLibrary::grouped_album(core::AlbumId id, core::Deadline deadline) {
-  auto work = [this, id] { return parts_->catalogue.grouped_album(id); };
-  co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lookups, deadline,
+                             [this, id] { return parts_->catalogue.grouped_album(id); });
 }
 
 core::Task<Result<core::ArtistDetail>> LocalLibrary::grouped_artist(core::ArtistId id,
                                                                     core::Deadline deadline) {
-  auto work = [this, id] { return parts_->catalogue.grouped_artist(id); };
-  co_return co_await in_turn(*parts_, parts_->lookups, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lookups, deadline,
+                             [this, id] { return parts_->catalogue.grouped_artist(id); });
 }
 
 core::Task<Result<core::Page<core::Artist>>> LocalLibrary::artist_list(core::ArtistListRequest request,
                                                                        core::Deadline deadline) {
-  auto work = [this, request = std::move(request)] { return parts_->catalogue.artist_list(request); };
-  co_return co_await in_turn(*parts_, parts_->lists, deadline, std::move(work));
+  co_return co_await in_turn(*parts_, parts_->lists, deadline, [this, request = std::move(request)] {
+    return parts_->catalogue.artist_list(request);
+  });
 }
 
 }  // namespace kadenza::services::library

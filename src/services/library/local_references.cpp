@@ -73,8 +73,7 @@ class ReferenceStream final : public core::AudioStream {
   Task<Result<std::size_t>> read(std::span<std::uint8_t> out, core::Deadline /*deadline*/) override {
     if (left_.length == 0 || out.empty()) co_return std::size_t{0};
     if (!unread_.empty()) co_return take(out);
-    auto work = [this, out] { return fill(out); };
-    co_return co_await core::run_on(waiters_, std::move(work));
+    co_return co_await core::run_on(waiters_, [this, out] { return fill(out); });
   }
 
  private:
@@ -137,41 +136,39 @@ class LocalReferences::File final : public IncomingFile {
     if (!probe_) {
       auto probed = co_await library_.media.probe(opened_.file.get(), owner_, deadline);
       // A file that is still being written looks damaged, and its tags may not be those that were hashed.
-      auto check = [this] { return check_unchanged(); };
-      KADENZA_CO_TRY_VOID(co_await core::run_on(library_.folder_files.waiters(), std::move(check)));
+      KADENZA_CO_TRY_VOID(
+          co_await core::run_on(library_.folder_files.waiters(), [this] { return check_unchanged(); }));
       KADENZA_CO_TRY(probe_, std::move(probed));
     }
     co_return probe_->packets;
   }
 
   Task<Result<std::vector<std::uint8_t>>> read(core::ByteRange range) const override {
-    auto work = [file = opened_.file, range] { return blobs::read_range(file, range); };
-    co_return co_await core::run_on(library_.folder_files.waiters(), std::move(work));
+    co_return co_await core::run_on(library_.folder_files.waiters(),
+                                    [file = opened_.file, range] { return blobs::read_range(file, range); });
   }
 
   Task<Result<void>> verify_audio(core::Deadline deadline) override {
     auto verified = co_await library_.media.verify(opened_.file.get(), deadline);
-    auto check = [this] { return check_unchanged(); };
-    KADENZA_CO_TRY_VOID(co_await core::run_on(library_.folder_files.waiters(), std::move(check)));
+    KADENZA_CO_TRY_VOID(
+        co_await core::run_on(library_.folder_files.waiters(), [this] { return check_unchanged(); }));
     co_return verified;
   }
 
   Task<Result<void>> refer() override {
-    auto work = [this]() -> Result<void> {
+    co_return co_await core::run_on(library_.folder_files.waiters(), [this]() -> Result<void> {
       KADENZA_TRY_VOID(library_.reference_store->add({info_.digest, info_.size, place_}));
       library_.folder_files.announce(info_.digest);
       return {};
-    };
-    co_return co_await core::run_on(library_.folder_files.waiters(), std::move(work));
+    });
   }
 
   Task<Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
                                 OnConflict on_conflict, core::Deadline deadline) override {
-    auto work = [&]() -> Result<HeldSong> {
+    co_return co_await core::run_on(library_.folder_files.waiters(), [&]() -> Result<HeldSong> {
       KADENZA_TRY_VOID(library_.in_time(deadline));
       return store(record, cover, on_conflict);
-    };
-    co_return co_await core::run_on(library_.folder_files.waiters(), std::move(work));
+    });
   }
 
  private:
@@ -241,7 +238,7 @@ Task<Result<std::shared_ptr<IncomingFile>>> LocalReferences::open(blobs::FolderF
     library_.analyser.note_arrival();
     return library_.in_time(deadline);
   };
-  auto work = [&]() -> Result<std::shared_ptr<IncomingFile>> {
+  co_return co_await core::run_on(waiters(), [&]() -> Result<std::shared_ptr<IncomingFile>> {
     KADENZA_TRY(auto opened, library_.reference_store->open_file(file));
     if (const auto limit = formats::kSongBytesMax; opened.version.size > limit) {
       return core::fail(
@@ -251,28 +248,24 @@ Task<Result<std::shared_ptr<IncomingFile>>> LocalReferences::open(blobs::FolderF
     KADENZA_TRY(auto info, hash_referenced(opened, between));
     return std::make_shared<File>(library_, std::move(file), std::move(opened), std::move(info),
                                   std::move(owner));
-  };
-  co_return co_await core::run_on(waiters(), std::move(work));
+  });
 }
 
 Task<Result<void>> LocalReferences::flush() {
-  auto work = [this] { return library_.reference_store->flush(); };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.blocking,
+                                  [this] { return library_.reference_store->flush(); });
 }
 
 Task<Result<void>> LocalReferences::move(blobs::FolderFile from, blobs::FolderFile to, core::Digest audio) {
-  auto work = [&] { return library_.reference_store->move(audio, from, to); };
-  co_return co_await core::run_on(waiters(), std::move(work));
+  co_return co_await core::run_on(waiters(), [&] { return library_.reference_store->move(audio, from, to); });
 }
 
 Task<Result<void>> LocalReferences::forget(blobs::FolderFile file, core::Digest audio) {
-  auto work = [&] { return library_.reference_store->remove(audio, file); };
-  co_return co_await core::run_on(waiters(), std::move(work));
+  co_return co_await core::run_on(waiters(), [&] { return library_.reference_store->remove(audio, file); });
 }
 
 Task<Result<std::vector<blobs::Reference>>> LocalReferences::references_in(std::filesystem::path folder) {
-  auto work = [&] { return library_.reference_store->references_in(folder); };
-  co_return co_await core::run_on(waiters(), std::move(work));
+  co_return co_await core::run_on(waiters(), [&] { return library_.reference_store->references_in(folder); });
 }
 
 std::set<std::string> LocalReferences::take_failed_files(const std::filesystem::path& folder) {
@@ -288,12 +281,11 @@ blobs::ReferenceState LocalReferences::state(const core::Digest& audio) const {
 }
 
 Task<void> LocalReferences::recheck() {
-  auto work = [this] { library_.reference_store->recheck(); };
-  co_await core::run_on(waiters(), std::move(work));
+  co_await core::run_on(waiters(), [this] { library_.reference_store->recheck(); });
 }
 
 Task<Result<std::vector<bool>>> LocalReferences::stored(std::vector<core::Digest> audio) {
-  auto work = [&]() -> Result<std::vector<bool>> {
+  co_return co_await core::run_on(library_.options.audio, [&]() -> Result<std::vector<bool>> {
     std::vector<bool> found;
     found.reserve(audio.size());
     if (audio.size() > kLookedUpMax) {
@@ -311,15 +303,14 @@ Task<Result<std::vector<bool>>> LocalReferences::stored(std::vector<core::Digest
       found.push_back(has);
     }
     return found;
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  });
 }
 
 Task<Result<FileReferences::Listing>> LocalReferences::inventory() {
   if (library_.reference_store->empty()) co_return Listing();
   co_await recheck();  // a member may be removed on this count, so a folder that has just gone must not be in
                        // it
-  auto work = [this]() -> Result<Listing> {
+  co_return co_await core::run_on(library_.options.blocking, [this]() -> Result<Listing> {
     Listing listing;
     KADENZA_TRY_VOID(library_.records.for_each_file([&](const core::Song& song) {
       const auto found = state(song.audio);
@@ -330,8 +321,7 @@ Task<Result<FileReferences::Listing>> LocalReferences::inventory() {
     std::ranges::sort(listing.available);
     std::ranges::sort(listing.unavailable);
     return listing;
-  };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  });
 }
 
 bool LocalReferences::is_reference(const core::Digest& audio) const {
@@ -356,7 +346,7 @@ Result<void> LocalReferences::verify_chunks(const core::SongRecord& record, std:
 }
 
 Task<Result<void>> LocalReferences::verify(core::SongId id) {
-  auto work = [this, id]() -> Result<void> {
+  co_return co_await core::run_on(waiters(), [this, id]() -> Result<void> {
     KADENZA_TRY(const auto record, library_.record(id));
     KADENZA_TRY(const auto own, library_.blobs.open_blob(record->song.audio));
     KADENZA_TRY(const auto own_version, blobs::FileVersion::of(own));
@@ -371,12 +361,11 @@ Task<Result<void>> LocalReferences::verify(core::SongId id) {
     KADENZA_TRY(const auto after, blobs::FileVersion::of(opened.file));
     if (after != opened.version) return changed_while_read();
     return {};
-  };
-  co_return co_await core::run_on(waiters(), std::move(work));
+  });
 }
 
 Task<Result<void>> LocalReferences::release(core::Digest audio) {
-  auto work = [this, audio]() -> Result<void> {
+  co_return co_await core::run_on(library_.options.audio, [this, audio]() -> Result<void> {
     if (!library_.reference_store->contains(audio))
       return core::fail(Errc::kNotFound, "the file is not referenced");
     KADENZA_TRY_VOID(library_.reference_store->flush());
@@ -384,8 +373,7 @@ Task<Result<void>> LocalReferences::release(core::Digest audio) {
     library_.open_blobs.erase(audio);
     announce(audio);
     return {};
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  });
 }
 
 void LocalReferences::announce(const core::Digest& audio) {

@@ -23,11 +23,10 @@ constexpr std::uint32_t kLookupRowsMax = 64;
 /// Amendments are left to merge_now(), which also writes their sidecar.
 core::Task<bool> LocalRows::is_stored(const core::Song& row) {
   if (row.overlay) co_return false;
-  auto work = [this, &row] {
+  co_return co_await lookups_.run([this, &row] {
     const auto found = reader_.find(std::span(&row.id, 1));
     return found && !found->empty() && found->front() == row;
-  };
-  co_return co_await lookups_.run(std::move(work));
+  });
 }
 
 core::Task<Result<RowStore::Merged>> LocalRows::merge(std::vector<core::Song> rows) {
@@ -44,8 +43,7 @@ core::Task<Result<RowStore::Merged>> LocalRows::merge(std::vector<core::Song> ro
       co_return Merged();
     }
   }
-  auto work = [this, rows = std::move(rows)] { return merge_now(rows); };
-  auto merged = co_await core::run_on(blocking_, std::move(work));
+  auto merged = co_await core::run_on(blocking_, [this, rows = std::move(rows)] { return merge_now(rows); });
   if (merged && merged->changed()) {
     changed();
   } else if (merged) {
@@ -55,15 +53,14 @@ core::Task<Result<RowStore::Merged>> LocalRows::merge(std::vector<core::Song> ro
 }
 
 core::Task<Result<std::vector<catalogue::RowsDigest>>> LocalRows::digests() {
-  auto work = [this] { return reader_.digests(); };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  co_return co_await core::run_on(blocking_, [this] { return reader_.digests(); });
 }
 
 core::Task<Result<std::vector<catalogue::RowVersion>>> LocalRows::versions(std::uint32_t shard,
                                                                            core::SongId after,
                                                                            std::size_t limit) {
-  auto work = [this, shard, after, limit] { return reader_.versions(shard, after, limit); };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  co_return co_await core::run_on(
+      blocking_, [this, shard, after, limit] { return reader_.versions(shard, after, limit); });
 }
 
 core::Task<Result<std::vector<core::Song>>> LocalRows::rows(std::vector<core::SongId> ids) {
@@ -75,10 +72,9 @@ core::Task<Result<std::vector<core::Song>>> LocalRows::rows(std::vector<core::So
 core::Task<Result<RowStore::Changes>> LocalRows::changes(std::uint64_t after,
                                                          std::vector<std::uint32_t> shards,
                                                          std::size_t limit) {
-  auto work = [this, after, shards = std::move(shards), limit] {
+  co_return co_await core::run_on(blocking_, [this, after, shards = std::move(shards), limit] {
     return reader_.changes(after, shards, limit);
-  };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  });
 }
 
 Result<RowStore::Merged> LocalRows::merge_now(const std::vector<core::Song>& rows) {
@@ -106,16 +102,15 @@ core::Task<Result<std::vector<core::Song>>> LocalRows::find(catalogue::RowQuery 
 
 core::Task<Result<std::vector<core::Song>>> LocalRows::age_removals(core::Duration elapsed,
                                                                     core::Duration age) {
-  auto work = [this, elapsed, age] { return catalogue_.age_removals(elapsed, age); };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  co_return co_await core::run_on(blocking_,
+                                  [this, elapsed, age] { return catalogue_.age_removals(elapsed, age); });
 }
 
 core::Task<Result<RowStore::Head>> LocalRows::head() {
-  auto work = [this]() -> Result<Head> {
+  co_return co_await core::run_on(blocking_, [this]() -> Result<Head> {
     KADENZA_TRY(const auto sequence, catalogue_.last_change());
     return Head{catalogue_.database().identity(), sequence};
-  };
-  co_return co_await core::run_on(blocking_, std::move(work));
+  });
 }
 
 void LocalRows::on_change(std::function<void()> listener) {

@@ -30,8 +30,7 @@ core::Task<core::Result<core::SearchResults>> LocalSearch::search(core::SearchRe
   if (request.lyrics) co_return co_await lyrics_.search(std::move(request), deadline);
   bool current = updater_.current();
   if (!current) current = co_await catch_up(deadline);
-  auto work = [this, &request] { return index_.search(request); };
-  auto results = co_await run(deadline, work);
+  auto results = co_await run(deadline, [this, &request] { return index_.search(request); });
   if (results && !current) results->partial = true;
   co_return results;
 }
@@ -41,8 +40,7 @@ core::Task<core::Result<search::ShardHits>> LocalSearch::find(search::ShardQuery
   if (query.pass == search::kLyricsPass) co_return co_await lyrics_.find(std::move(query), deadline);
   bool current = updater_.current();
   if (!current) current = co_await catch_up(deadline);
-  auto work = [this, &query] { return index_.find(query); };
-  auto hits = co_await run(deadline, work);
+  auto hits = co_await run(deadline, [this, &query] { return index_.find(query); });
   if (hits && !current) hits->searched.reset();
   co_return hits;
 }
@@ -51,8 +49,7 @@ core::Task<core::Result<search::LoadedHits>> LocalSearch::load(search::ShardQuer
                                                                search::ShardHits hits,
                                                                core::Deadline deadline) {
   if (query.pass == search::kLyricsPass) co_return co_await lyrics_.load(std::move(query), std::move(hits));
-  auto work = [this, &query, &hits] { return index_.load(query, hits); };
-  co_return co_await run(deadline, work);
+  co_return co_await run(deadline, [this, &query, &hits] { return index_.load(query, hits); });
 }
 
 void LocalSearch::assign(search::ShardSet shards) {

@@ -40,22 +40,24 @@ std::uint64_t inventory_key(const core::Digest& file) {
 
 core::Task<Result<std::unique_ptr<LocalUpload>>> LocalSongStore::start(
     std::optional<std::uint64_t> expected_size, Purpose purpose, core::Deadline deadline) {
-  auto work = [this, expected_size, purpose = std::move(purpose),
-               deadline]() -> Result<std::unique_ptr<LocalUpload>> {
-    KADENZA_TRY_VOID(library_.in_time(deadline));
-    const auto limit = std::max(library_.options.upload_limit,
-                                purpose.uploader && !purpose.file ? 0 : expected_size.value_or(0));
-    if (expected_size.value_or(0) > limit) {
-      return core::fail(Errc::kTooLarge, core::message("upload_limit_exceeded",
-                                                       "the file is {} bytes; this node's upload limit is {}",
-                                                       *expected_size, limit));
-    }
-    KADENZA_TRY(auto staging, library_.blobs.stage(expected_size, purpose.file, purpose.may_overflow));
-    const auto to_examine = purpose.uploader ? expected_size : std::nullopt;
-    return std::make_unique<LocalUpload>(library_, std::move(staging), limit, to_examine,
-                                         purpose.uploader.value_or(""));
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(
+      library_.options.audio,
+      [this, expected_size, purpose = std::move(purpose),
+       deadline]() -> Result<std::unique_ptr<LocalUpload>> {
+        KADENZA_TRY_VOID(library_.in_time(deadline));
+        const auto limit = std::max(library_.options.upload_limit,
+                                    purpose.uploader && !purpose.file ? 0 : expected_size.value_or(0));
+        if (expected_size.value_or(0) > limit) {
+          return core::fail(
+              Errc::kTooLarge,
+              core::message("upload_limit_exceeded", "the file is {} bytes; this node's upload limit is {}",
+                            *expected_size, limit));
+        }
+        KADENZA_TRY(auto staging, library_.blobs.stage(expected_size, purpose.file, purpose.may_overflow));
+        const auto to_examine = purpose.uploader ? expected_size : std::nullopt;
+        return std::make_unique<LocalUpload>(library_, std::move(staging), limit, to_examine,
+                                             purpose.uploader.value_or(""));
+      });
 }
 
 core::Task<Result<std::unique_ptr<IncomingSong>>> LocalSongStore::receive(
@@ -67,8 +69,7 @@ core::Task<Result<std::unique_ptr<IncomingSong>>> LocalSongStore::receive(
 
 core::Task<Result<std::shared_ptr<const core::SongRecord>>> LocalSongStore::record(core::SongId id) {
   if (auto cached = library_.cached_record(id)) co_return cached;
-  auto work = [this, id] { return library_.record(id); };
-  co_return co_await library_.burst_reads.run(std::move(work));
+  co_return co_await library_.burst_reads.run([this, id] { return library_.record(id); });
 }
 
 core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read(core::SongId id, core::ByteRange range) {
@@ -89,23 +90,23 @@ core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read(core::SongId 
 
 core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read_file(core::Digest audio,
                                                                         core::ByteRange range) {
-  auto work = [this, audio, range]() -> Result<std::vector<std::uint8_t>> {
-    std::unique_lock lock(mutex_);
-    const bool is_corrupt =
-        std::ranges::any_of(corrupt_, [&](const auto& one) { return one.second == audio; });
-    lock.unlock();
-    if (is_corrupt) {  // so that its repair finds the same file in a library folder
-      const auto opened = blobs::ReferenceStore::Reader(*library_.reference_store, audio).open();
-      if (opened) return blobs::read_range(opened->file, range);
-    }
-    KADENZA_TRY(const auto file, library_.open_audio(audio));
-    return blobs::read_range(file, range);
-  };
-  co_return co_await core::run_on(library_.audio_waiters(), std::move(work));
+  co_return co_await core::run_on(
+      library_.audio_waiters(), [this, audio, range]() -> Result<std::vector<std::uint8_t>> {
+        std::unique_lock lock(mutex_);
+        const bool is_corrupt =
+            std::ranges::any_of(corrupt_, [&](const auto& one) { return one.second == audio; });
+        lock.unlock();
+        if (is_corrupt) {  // so that its repair finds the same file in a library folder
+          const auto opened = blobs::ReferenceStore::Reader(*library_.reference_store, audio).open();
+          if (opened) return blobs::read_range(opened->file, range);
+        }
+        KADENZA_TRY(const auto file, library_.open_audio(audio));
+        return blobs::read_range(file, range);
+      });
 }
 
 core::Task<Result<core::Image>> LocalSongStore::cover_of(core::SongId id) {
-  auto work = [this, id]() -> Result<core::Image> {
+  co_return co_await core::run_on(library_.options.audio, [this, id]() -> Result<core::Image> {
     KADENZA_TRY(const auto record, library_.record(id));
     if (!record->song.cover)
       return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
@@ -113,39 +114,35 @@ core::Task<Result<core::Image>> LocalSongStore::cover_of(core::SongId id) {
     KADENZA_TRY(image.bytes, library_.blobs.read_all(*record->song.cover, kCoverBytesMax));
     image.content_type = image_content_type(image.bytes);
     return image;
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  });
 }
 
 core::Task<Result<core::DerivedFacts>> LocalSongStore::facts_of(core::SongId id) {
-  auto work = [this, id]() -> Result<core::DerivedFacts> {
+  co_return co_await core::run_on(library_.options.blocking, [this, id]() -> Result<core::DerivedFacts> {
     KADENZA_TRY(const auto record, library_.record(id));
     KADENZA_TRY(auto facts, library_.records.facts(id));
     if (!facts) {
       return core::fail(Errc::kUnavailable, "loudness and waveform are not computed yet; try again soon");
     }
     return std::move(*facts);
-  };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  });
 }
 
 core::Task<Result<std::vector<core::Song>>> LocalSongStore::held(std::optional<core::SongId> after,
                                                                  std::size_t limit) {
-  auto work = [this, after, limit] {
+  co_return co_await core::run_on(library_.options.blocking, [this, after, limit] {
     return library_.records.songs(after, limit, [](const core::SongId& id) {
       core::log::error("the record of song {} in library.db is corrupt; it will be restored", id.text());
     });
-  };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  });
 }
 
 core::Task<Result<void>> LocalSongStore::verify(core::SongId id, std::uint64_t first, std::uint64_t count) {
-  auto work = [this, id, first, count] {
+  co_return co_await core::run_on(library_.audio_waiters(), [this, id, first, count] {
     auto verified = verify_now(id, first, count);
     if (!verified && verified.error().code == Errc::kCorrupted) note_rotten(id);
     return verified;
-  };
-  co_return co_await core::run_on(library_.audio_waiters(), std::move(work));
+  });
 }
 
 Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count,
@@ -245,8 +242,7 @@ core::DiskStatus LocalSongStore::disk() const {
 }
 
 core::Task<Result<Inventory>> LocalSongStore::inventory() {
-  auto work = [this] { return inventory_now(); };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, [this] { return inventory_now(); });
 }
 
 /// Records first, because a song's file is in place before its record.
@@ -298,13 +294,14 @@ Result<void> LocalSongStore::report_absent_files(const Inventory& found) {
 }
 
 core::Task<Result<void>> LocalSongStore::remove(core::SongId id, core::Digest audio) {
-  auto work = [this, id, audio] { return remove_now(id, audio); };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(library_.options.audio,
+                                  [this, id, audio] { return remove_now(id, audio); });
 }
 
 core::Task<Result<void>> LocalSongStore::expire(core::Song record) {
-  auto work = [this, song = std::move(record)] { return remove_now(song.id, song.audio, &song); };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, [this, song = std::move(record)] {
+    return remove_now(song.id, song.audio, &song);
+  });
 }
 
 Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Digest& audio,
@@ -320,7 +317,7 @@ Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Dige
 }
 
 core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
-  auto work = [this, record = std::move(record)] {
+  co_return co_await core::run_on(library_.options.audio, [this, record = std::move(record)] {
     const auto& song = record.song;
     const bool by_reference = library_.folder_files.is_reference(song.audio);
     if (!by_reference && !library_.blobs.contains(song.audio)) return false;
@@ -340,8 +337,7 @@ core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
     if (by_reference) return library_.writer.store(record, OnConflict::kMerge).has_value();
     return library_.orphans.adopt(record).value_or(false);
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  });
 }
 
 core::Task<Result<ExaminedSong>> LocalSongStore::reread(core::SongId id, core::Deadline deadline) {
@@ -394,14 +390,14 @@ Result<void> LocalSongStore::check_expiry() const {
 }
 
 core::Task<Result<std::uint64_t>> LocalSongStore::superseded() {
-  auto work = [this] { return library_.records.superseded(); };
-  KADENZA_CO_TRY(const auto songs, co_await core::run_on(library_.options.blocking, std::move(work)));
+  KADENZA_CO_TRY(const auto songs, co_await core::run_on(library_.options.blocking,
+                                                         [this] { return library_.records.superseded(); }));
   co_return songs.size();
 }
 
 core::Task<Result<void>> LocalSongStore::hold_superseded() {
-  auto work = [this] { return library_.records.superseded(); };
-  KADENZA_CO_TRY(auto songs, co_await core::run_on(library_.options.blocking, std::move(work)));
+  KADENZA_CO_TRY(auto songs, co_await core::run_on(library_.options.blocking,
+                                                   [this] { return library_.records.superseded(); }));
   Result<void> outcome;
   for (auto& song : songs) {
     auto held = co_await make_alternate(std::move(song));
@@ -412,8 +408,8 @@ core::Task<Result<void>> LocalSongStore::hold_superseded() {
 
 /// A file that is gone has nothing to hold. One that is corrupt is left for recovery to quarantine.
 core::Task<Result<void>> LocalSongStore::make_alternate(core::Song superseded) {
-  auto open = [&] { return library_.blobs.open_blob(superseded.audio); };
-  const auto file = co_await core::run_on(library_.options.audio, std::move(open));
+  const auto file = co_await core::run_on(library_.options.audio,
+                                          [&] { return library_.blobs.open_blob(superseded.audio); });
   if (!file && file.error().code != Errc::kNotFound) co_return std::unexpected(file.error());
   if (file) {
     const std::string no_uploader;
@@ -421,7 +417,7 @@ core::Task<Result<void>> LocalSongStore::make_alternate(core::Song superseded) {
     const auto probe = co_await library_.media.probe(file->get(), no_uploader, deadline);
     if (probe) superseded.properties = probe->properties;
   }
-  auto work = [&]() -> Result<void> {
+  co_return co_await core::run_on(library_.options.audio, [&]() -> Result<void> {
     if (file) {
       KADENZA_TRY(const auto version, blobs::FileVersion::of(*file));
       superseded.size = version.size;
@@ -429,8 +425,7 @@ core::Task<Result<void>> LocalSongStore::make_alternate(core::Song superseded) {
       KADENZA_TRY_VOID(library_.orphans.adopt(core::song_hold({.song = superseded})));
     }
     return library_.records.release_superseded(superseded.id, superseded.audio);
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  });
 }
 
 void LocalSongStore::note_alone() {

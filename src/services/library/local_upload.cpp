@@ -135,11 +135,11 @@ Result<void> LocalUpload::share() {
 }
 
 core::Task<Result<std::vector<std::uint8_t>>> LocalUpload::read(core::ByteRange range) const {
-  auto work = [file = received_, range]() -> Result<std::vector<std::uint8_t>> {
-    if (!file) return core::fail(Errc::kInvalidArgument, "this song is still being received");
-    return blobs::read_range(*file, range);
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(
+      library_.options.audio, [file = received_, range]() -> Result<std::vector<std::uint8_t>> {
+        if (!file) return core::fail(Errc::kInvalidArgument, "this song is still being received");
+        return blobs::read_range(*file, range);
+      });
 }
 
 core::Task<Result<void>> LocalUpload::prepare(core::Deadline deadline) {
@@ -171,12 +171,12 @@ void LocalUpload::let_go() {
 
 core::Task<Result<HeldSong>> LocalUpload::commit(core::SongRecord record, std::optional<core::Image> cover,
                                                  OnConflict on_conflict, core::Deadline deadline) {
-  auto work = [this, deadline, record = std::move(record), cover = std::move(cover),
-               on_conflict]() -> Result<HeldSong> {
-    KADENZA_TRY_VOID(library_.in_time(deadline));
-    return store(record, cover, on_conflict);
-  };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(library_.options.audio,
+                                  [this, deadline, record = std::move(record), cover = std::move(cover),
+                                   on_conflict]() -> Result<HeldSong> {
+                                    KADENZA_TRY_VOID(library_.in_time(deadline));
+                                    return store(record, cover, on_conflict);
+                                  });
 }
 
 Result<HeldSong> LocalUpload::store(const core::SongRecord& record, const std::optional<core::Image>& cover,

@@ -83,8 +83,8 @@ Task<Result<core::PollReply>> Sessions::poll(Principal who, core::PollRequest re
       listeners::check_text("The host's name", request.device.following, core::kNameBytesMax));
   if (request.playlists.size() > core::kWatchedPlaylistsMax)
     co_return listeners::over_limit(core::kWatchedPlaylistsMax, "playlists in a poll");
-  auto body = [&] { return wait_for_change(std::move(who), std::move(request)); };
-  co_return co_await core::await_on(parts_.hub.strand(), body);
+  co_return co_await core::await_on(parts_.hub.strand(),
+                                    [&] { return wait_for_change(std::move(who), std::move(request)); });
 }
 
 Task<Result<core::PollReply>> Sessions::wait_for_change(Principal who, core::PollRequest request) {

@@ -99,27 +99,26 @@ Task<void> Sessions::stop() {
 
 Task<Result<Sessions::Session>> Sessions::session(Principal who, std::string host, Deadline deadline) {
   KADENZA_CO_TRY(const auto owner, find_host(who, host));
-  auto body = [&] { return read(who, owner, deadline); };
-  co_return co_await core::await_on(parts_.hub.strand(), body);
+  co_return co_await core::await_on(parts_.hub.strand(), [&] { return read(who, owner, deadline); });
 }
 
 Task<Result<Sessions::Session>> Sessions::command(Principal who, std::string host,
                                                   core::SessionCommand command, Deadline deadline) {
   KADENZA_CO_TRY_VOID(check_command(command));
   KADENZA_CO_TRY(const auto owner, find_host(who, host));
-  auto body = [&] { return execute(who, owner, std::move(command), deadline); };
-  co_return co_await core::await_on(parts_.hub.strand(), body);
+  co_return co_await core::await_on(parts_.hub.strand(),
+                                    [&] { return execute(who, owner, std::move(command), deadline); });
 }
 
 Task<Result<Sessions::Session>> Sessions::take_control(Principal who, bool needs_output, Deadline deadline) {
-  auto body = [&] { return choose_device(who, needs_output, deadline); };
-  co_return co_await core::await_on(parts_.hub.strand(), body);
+  co_return co_await core::await_on(parts_.hub.strand(),
+                                    [&] { return choose_device(who, needs_output, deadline); });
 }
 
 Task<Result<void>> Sessions::close_device(Principal who, std::string device, Deadline deadline) {
   KADENZA_CO_TRY_VOID(check_device_id(device));
-  auto body = [&] { return pause_if_output(who, device, deadline); };
-  co_return co_await core::await_on(parts_.hub.strand(), body);
+  co_return co_await core::await_on(parts_.hub.strand(),
+                                    [&] { return pause_if_output(who, device, deadline); });
 }
 
 Task<void> Sessions::activate() {

@@ -61,18 +61,17 @@ core::Task<core::Result<rules::ingest::Inspection>> IngestMedia::inspect(rules::
 }
 
 core::Task<core::Result<IngestMedia::File>> IngestMedia::temporary_file() {
-  auto create = [this]() -> core::Result<File> {
+  co_return co_await core::run_on(blocking_, [this]() -> core::Result<File> {
     std::string name = (folder_ / ".image-XXXXXX").string();
     core::UniqueFd file(::mkostemp(name.data(), O_CLOEXEC));
     if (!file) return temporary_file_error();
     ::unlink(name.c_str());
     return std::make_shared<const core::UniqueFd>(std::move(file));
-  };
-  co_return co_await core::run_on(blocking_, std::move(create));
+  });
 }
 
 core::Task<core::Result<void>> IngestMedia::append(int file, std::span<const std::uint8_t> bytes) {
-  auto write = [file, bytes]() -> core::Result<void> {
+  co_return co_await core::run_on(blocking_, [file, bytes]() -> core::Result<void> {
     for (auto rest = bytes; !rest.empty();) {
       const auto written = ::write(file, rest.data(), rest.size());
       if (written < 0 && errno == EINTR) continue;
@@ -80,8 +79,7 @@ core::Task<core::Result<void>> IngestMedia::append(int file, std::span<const std
       rest = rest.subspan(static_cast<std::size_t>(written));
     }
     return {};
-  };
-  co_return co_await core::run_on(blocking_, std::move(write));
+  });
 }
 
 core::Task<core::Result<std::unique_ptr<rules::ingest::ImageUpload>>> IngestMedia::receive_image(
@@ -127,13 +125,12 @@ core::Task<core::Result<std::uint64_t>> IngestMedia::cut(std::string image, std:
 }
 
 core::Task<std::vector<bool>> IngestMedia::stores(std::vector<core::Digest> files) {
-  auto look = [this, &files] {
+  co_return co_await core::run_on(blocking_, [this, &files] {
     std::vector<bool> stored;
     stored.reserve(files.size());
     for (const core::Digest& file : files) stored.push_back(has_blob_(file));
     return stored;
-  };
-  co_return co_await core::run_on(blocking_, look);
+  });
 }
 
 void IngestMedia::keep(Image image) {

@@ -27,8 +27,8 @@ Fetcher::Fetcher(Parts parts)
 }
 
 core::Task<Progress> Fetcher::fetch(core::MetadataSubject subject, bool wait) {
-  const auto on_strand = [this, subject, wait] { return fetch_on_strand(subject, wait); };
-  co_return co_await core::await_on(parts_.background.strand(), on_strand);
+  co_return co_await core::await_on(parts_.background.strand(),
+                                    [this, subject, wait] { return fetch_on_strand(subject, wait); });
 }
 
 core::Task<Progress> Fetcher::fetch_on_strand(core::MetadataSubject subject, bool wait) {

@@ -46,8 +46,8 @@ class Recommender::MixMaker {
   /// Reads the Taste, and returns a hash of what makes new mixes necessary during a day: other settings,
   /// plays from before it that arrive late or are imported, and a listener's very first favourites.
   core::Task<std::string> read_basis() {
-    auto read = [this] { taste_ = taste_of(*listener_.mine, *listener_.groups, day_, salt_); };
-    co_await core::run_on(owner_.parts_.blocking, std::move(read));
+    co_await core::run_on(owner_.parts_.blocking,
+                          [this] { taste_ = taste_of(*listener_.mine, *listener_.groups, day_, salt_); });
     const auto basis = fmt::format("{} {} {} {}\n\n{}", salt_, taste_.earlier_plays,
                                    taste_.first_day ? taste_.favourites.size() : SIZE_MAX,
                                    fmt::join(audience_.skipped_genres, "\n"),

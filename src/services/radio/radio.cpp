@@ -195,11 +195,10 @@ Recommender::List<Song> Recommender::choose_radio(const Audience& audience, core
     if (!ids.empty()) excluded.insert(ids.back());
     for (const auto& song : avoided) excluded.insert(listener.groups->lead(song.id));
     KADENZA_CO_TRY(auto found, co_await candidates(listener, search));
-    auto choose = [&] {
+    auto songs = co_await core::run_on(parts_.blocking, [&] {
       std::erase_if(found, is_copy_of_seed);
       return pick(std::move(found), avoided, request.limit, search.query.salt);
-    };
-    auto songs = co_await core::run_on(parts_.blocking, std::move(choose));
+    });
     if (!songs.empty() || avoided.empty()) co_return songs;
   }
 }

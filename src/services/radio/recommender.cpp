@@ -43,14 +43,12 @@ Recommender::List<SongIndex::Hit> Recommender::with_index(
     KADENZA_CO_TRY(const auto changes,
                    co_await parts_.library.song_changes(index_.last_change(), kIndexPageSongs, deadline));
     if (changes.last == index_.last_change()) break;
-    auto apply = [&] { index_.apply(changes); };
-    co_await core::run_on(parts_.blocking, std::move(apply));
+    co_await core::run_on(parts_.blocking, [&] { index_.apply(changes); });
   }
-  auto run = [&] {
+  co_return co_await core::run_on(parts_.blocking, [&] {
     if (!index_.update_sounds(parts_.sounds)) parts_.sounds.request_exchange();
     return work();
-  };
-  co_return co_await core::run_on(parts_.blocking, std::move(run));
+  });
 }
 
 core::Task<core::Result<Recommender::Listener>> Recommender::listener_of(core::Principal who, bool filtered,
@@ -106,7 +104,7 @@ Recommender::Search Recommender::search_for(const Listener& listener, const Audi
 
 Recommender::List<Candidate> Recommender::candidates(const Listener& listener, const Search& search) {
   KADENZA_CO_TRY(auto found, co_await find_playable(search.query, *listener.groups, listener.deadline));
-  auto work = [&] {
+  co_return co_await core::run_on(parts_.blocking, [&] {
     std::vector<Candidate> rated;
     rated.reserve(found.size());
     for (auto& [hit, song] : found) {
@@ -117,8 +115,7 @@ Recommender::List<Candidate> Recommender::candidates(const Listener& listener, c
                search.uses_taste ? listener.mine->of(core::ItemRef::of(hit.id)) : core::Annotation()));
     }
     return rated;
-  };
-  co_return co_await core::run_on(parts_.blocking, std::move(work));
+  });
 }
 
 Recommender::List<core::Song> Recommender::songs_of(std::vector<core::SongId> ids, Deadline deadline) {

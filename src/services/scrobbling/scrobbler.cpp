@@ -180,10 +180,9 @@ Scrobbler::Async<> Scrobbler::add_plays(core::Principal who, std::vector<core::P
   }
   if (listens.empty()) co_return stored;
   spread_over_seconds(listens);
-  const auto enqueue_all = [&] {
+  co_await core::run_on(parts_.blocking, [&] {
     for (const Target& target : targets) enqueue(account, target, listens);
-  };
-  co_await core::run_on(parts_.blocking, enqueue_all);
+  });
   co_return stored;
 }
 

@@ -118,8 +118,8 @@ core::Task<void> Sender::send_announcement(Turn turn) {
 
 core::Task<void> Sender::send_plays(Turn turn) {
   const Queue::Key key(service_, turn.account);
-  const auto read = [&] { return parts_.queue.front(key, turn.batch + turn.set_aside); };
-  auto entries = co_await core::run_on(parts_.blocking, read);
+  auto entries = co_await core::run_on(parts_.blocking,
+                                       [&] { return parts_.queue.front(key, turn.batch + turn.set_aside); });
   if (!entries) {
     core::log::warn("cannot read the scrobbling queue: {}", entries.error().detail);
     next_request_ = parts_.clock.now() + kDiskRetry;
@@ -178,10 +178,9 @@ core::Task<Verdict> Sender::request(std::string account, Connection connection, 
     verdict.problem = unreachable(service_, reply.error());
   }
   if (verdict.kind == Verdict::Kind::kUnauthorized) {
-    const auto note = [&] {
+    const auto noted = co_await core::run_on(parts_.blocking, [&] {
       return parts_.connections.note_rejected(service_, account, connection.grant_id, verdict.reason);
-    };
-    const auto noted = co_await core::run_on(parts_.blocking, note);
+    });
     if (noted) {
       co_await parts_.connections.replicate();
     } else {
@@ -260,8 +259,8 @@ void Sender::settle(const std::string& account, const Connection& connection,
 
 core::Task<void> Sender::remove_finished() {
   const Queue::Key key(service_, last_account_);
-  const auto remove = [&] { return parts_.queue.remove(key, finished_); };
-  const auto removed = co_await core::run_on(parts_.blocking, remove);
+  const auto removed =
+      co_await core::run_on(parts_.blocking, [&] { return parts_.queue.remove(key, finished_); });
   if (removed) {
     finished_.clear();
   } else {

@@ -29,8 +29,7 @@ core::Task<core::Result<void>> ProfileFilter::update_index(core::Deadline deadli
                    co_await parts_.library.song_changes(index_.last_change(), kSourcePageSongs, deadline));
     more = changes.written.size() == kSourcePageSongs;
     if (changes.last == index_.last_change()) break;
-    auto apply = [&] { index_.apply(changes); };
-    co_await core::run_on(parts_.blocking, std::move(apply));
+    co_await core::run_on(parts_.blocking, [&] { index_.apply(changes); });
   }
   co_return core::Result<void>();
 }
@@ -54,11 +53,10 @@ core::Task<core::Result<std::shared_ptr<const core::ShownMusic>>> ProfileFilter:
   KADENZA_CO_TRY(const auto turn, co_await index_turn_.acquire(deadline - parts_.clock.now()));
   if (auto shown = cached()) co_return shown;  // a page asks for several lists at once
   KADENZA_CO_TRY_VOID(co_await update_index(deadline));
-  auto select = [&] {
+  auto shown = co_await core::run_on(parts_.blocking, [&] {
     return std::make_shared<const core::ShownMusic>(
         index_.select(who.user, std::move(hidden), *collections, groups));
-  };
-  auto shown = co_await core::run_on(parts_.blocking, std::move(select));
+  });
   selections_.put(key, {shown, collections, totals.version},
                   std::min(kSelectionCost + shown->copies.size(), kCachedSongsMax));
   co_return shown;

@@ -35,10 +35,9 @@ class CachedFile final : public core::CachedTranscode {
 
   core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> out, core::Deadline) override {
     const std::size_t wanted = std::min<std::uint64_t>(out.size(), left_.length);
-    auto read_file = [&] {
+    const auto got = co_await core::run_on(blocking_, [&] {
       return ::pread(file_.descriptor.get(), out.data(), wanted, static_cast<off_t>(left_.offset));
-    };
-    const auto got = co_await core::run_on(blocking_, read_file);
+    });
     if (std::cmp_not_equal(got, wanted))
       co_return core::fail(core::Errc::kInternal, "Cannot read the transcode cache.");
     left_ = {left_.offset + wanted, left_.length - wanted};

@@ -107,11 +107,10 @@ core::Task<core::Result<void>> TranscodeStream::send_block(core::Deadline deadli
 }
 
 core::Task<void> TranscodeStream::cache_output() {
-  auto write = [this] {
+  co_await core::run_on(blocking_, [this] {
     if (ended_) cache_->commit();
     if (ended_ || !cache_->append(unread_)) cache_.reset();
-  };
-  co_await core::run_on(blocking_, write);
+  });
 }
 
 }  // namespace kadenza::services::transcoding

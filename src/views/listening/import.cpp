@@ -68,8 +68,8 @@ std::string report_json(const importing::Report& report, importing::Source sourc
 core::Task<core::Result<importing::History>> read_upload(Body body, std::string name) {
   boost::asio::thread_pool thread(1);
   const boost::asio::any_io_executor executor = thread.get_executor();
-  auto read = [&body, &name] { return importing::read_history(body.bytes, name); };
-  co_return co_await core::run_on(executor, read);
+  co_return co_await core::run_on(executor,
+                                  [&body, &name] { return importing::read_history(body.bytes, name); });
 }
 
 core::Result<bool> import_flag(Request& request, std::string_view name) {

@@ -45,12 +45,13 @@ void write_bookmark(JsonWriter& json, const core::Bookmark& bookmark) {
 
 Reply get_now_playing(Environment& environment, Request& request) {
   KADENZA_CO_TRY(auto entries, co_await environment.listeners->now_playing(request.deadline));
-  const auto write_playing = [users = environment.users](JsonWriter& json, const core::NowPlaying& playing) {
-    json.member("user", playing.user).member("name", shown_name(users, playing.user));
-    write_time(json.member("client", playing.client).member("paused", playing.paused), "reported",
-               playing.reported);
-  };
-  co_return co_await entries_with_songs(environment, std::move(entries), write_playing);
+  co_return co_await entries_with_songs(
+      environment, std::move(entries),
+      [users = environment.users](JsonWriter& json, const core::NowPlaying& playing) {
+        json.member("user", playing.user).member("name", shown_name(users, playing.user));
+        write_time(json.member("client", playing.client).member("paused", playing.paused), "reported",
+                   playing.reported);
+      });
 }
 
 Reply put_now_playing(Environment& environment, Request& request) {

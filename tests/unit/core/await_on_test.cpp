@@ -35,11 +35,10 @@ class AwaitOn : public ::testing::Test {
 
 TEST_F(AwaitOn, RunsThereAndComesBack) {
   auto caller = [this]() -> Task<std::string> {
-    auto body = [this]() -> Task<std::string> {
+    auto result = co_await await_on(there_, [this]() -> Task<std::string> {
       EXPECT_TRUE(there_.running_in_this_thread());
       co_return "done";
-    };
-    auto result = co_await await_on(there_, body);
+    });
     EXPECT_TRUE(here_.running_in_this_thread());
     EXPECT_FALSE(there_.running_in_this_thread());
     co_return result;
@@ -49,11 +48,10 @@ TEST_F(AwaitOn, RunsThereAndComesBack) {
 
 TEST_F(AwaitOn, WhatIsThrownThereReachesTheCaller) {
   auto caller = [this]() -> Task<void> {
-    auto body = []() -> Task<void> {
+    co_await await_on(there_, []() -> Task<void> {
       throw std::runtime_error("no");
       co_return;
-    };
-    co_await await_on(there_, body);
+    });
   };
   EXPECT_THROW(asio::co_spawn(here_, caller, asio::use_future).get(), std::runtime_error);
 }
@@ -62,12 +60,11 @@ TEST_F(AwaitOn, CancellingTheCallerCancelsTheCoroutine) {
   asio::cancellation_signal signal;
   std::atomic<bool> waiting = false;
   auto caller = [&]() -> Task<void> {
-    auto body = [&]() -> Task<void> {
+    co_await await_on(there_, [&]() -> Task<void> {
       asio::steady_timer timer(there_, asio::steady_timer::time_point::max());
       waiting = true;
       co_await timer.async_wait(asio::use_awaitable);
-    };
-    co_await await_on(there_, body);
+    });
   };
   std::promise<std::exception_ptr> ended;
   asio::co_spawn(here_, caller, asio::bind_cancellation_slot(signal.slot(), [&](std::exception_ptr thrown) {
@@ -86,8 +83,8 @@ TEST_F(AwaitOn, ACancellationThatComesTooLateTouchesNothing) {
     auto caller = [this]() -> Task<void> {
       co_await asio::this_coro::throw_if_cancelled(false);
       for (int call = 0; call < 3; ++call) {
-        auto body = [this]() -> Task<void> { co_await asio::post(there_, asio::use_awaitable); };
-        co_await await_on(there_, body);
+        co_await await_on(there_,
+                          [this]() -> Task<void> { co_await asio::post(there_, asio::use_awaitable); });
       }
     };
     std::promise<void> ended;

@@ -93,11 +93,10 @@ Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, con
   const bool in_cover = co_await has_corrupt_cover(folder.context, good.songs.front(), opened);
   if (in_cover) co_return true;
   if (good.stamp != file.stamp) co_return false;
-  auto has_change_times = [&] {
+  co_return co_await core::run_on(folder.context.disk, [&] {
     const auto disk = core::file_system_of(folder.absolute(file.path));
     return !disk.lacks_permissions() && (disk.reports_all_changes() || disk.type.starts_with("nfs"));
-  };
-  co_return co_await core::run_on(folder.context.disk, std::move(has_change_times));
+  });
 }
 
 /// Whether a file without songs looks truncated. Shrinking alone may be an edit, so a picture or PDF must
@@ -153,13 +152,12 @@ Task<std::optional<Damage::Kind>> compare_plain(const FolderState& folder, const
   // Editing a corrupt file may leave the corruption in it.
   const bool was_rotten = good.suspect && good.suspect->kind == Damage::Kind::kSameTime;
   if (was_rotten || have_same_size_and_time(good.stamp, file.stamp)) co_return Damage::Kind::kSameTime;
-  auto check = [&]() -> std::optional<Damage::Kind> {
+  co_return co_await core::run_on(folder.context.disk, [&]() -> std::optional<Damage::Kind> {
     const auto path = folder.absolute(file.path);
     if (is_cut_short(path, file.stamp.size, good.stamp.size)) return Damage::Kind::kShorter;
     if (is_scrambled(path, file.stamp.size)) return Damage::Kind::kUnparsable;
     return std::nullopt;
-  };
-  co_return co_await core::run_on(folder.context.disk, std::move(check));
+  });
 }
 
 /// Compares the last `length` bytes of a file with those that end at `end` in the backup of another. None if
@@ -172,8 +170,8 @@ Task<std::optional<bool>> matches_backup(const FolderState& folder, const SeenFi
     const auto stored = co_await read_backup(folder.context, hold_id(folder, other), other.audio, theirs);
     if (!stored || stored->empty()) co_return std::nullopt;
     const std::array<core::ByteRange, 1> ours{{{file.stamp.size - length, stored->size()}}};
-    auto read = [&] { return read_ranges(folder.absolute(file.path), ours); };
-    const auto found = co_await core::run_on(folder.context.disk, std::move(read));
+    const auto found = co_await core::run_on(folder.context.disk,
+                                             [&] { return read_ranges(folder.absolute(file.path), ours); });
     if (!found) co_return std::nullopt;
     if (found->front() != *stored) co_return false;
     length -= stored->size();
@@ -405,8 +403,8 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
     kind = co_await compare_plain(folder, *good, file);
   }
   if (!kind) co_return checked;
-  auto look = [&] { return rules::scanning::regular_file_stamp(folder.absolute(file.path)); };
-  const auto stamp = co_await core::run_on(context.disk, std::move(look));
+  const auto stamp = co_await core::run_on(
+      context.disk, [&] { return rules::scanning::regular_file_stamp(folder.absolute(file.path)); });
   if (stamp != file.stamp)
     co_return core::fail(core::Errc::kConflict,
                          core::message("folder_file_unsettled", "it is being written"));

@@ -59,13 +59,12 @@ Task<void> OldTags::load() {
   if (loaded_) co_return;
   std::optional<core::WallTime> cutoff;
   std::int64_t given_ms = 0;
-  auto look = [&] {
+  const bool given = co_await core::run_on(context_.blocking, [&] {
     if (std::int64_t ms = 0; std::ifstream(marker()) >> ms) cutoff.emplace(std::chrono::milliseconds(ms));
     if (std::string word; !cutoff) std::ifstream(marker()) >> word >> given_ms;
     std::error_code error;
     return std::filesystem::exists(marker(), error);
-  };
-  const bool given = co_await core::run_on(context_.blocking, std::move(look));
+  });
   if (std::exchange(loaded_, true)) co_return;
   consent_ = given;
   given_ = core::WallTime(std::chrono::milliseconds(given_ms));
@@ -76,10 +75,9 @@ Task<void> OldTags::set_cutoff(core::WallTime cutoff, std::uint64_t request) {
   const auto turn = co_await saving_.acquire(kOldTagsTimeout);
   if (!turn || !consent_ || request != requests_) co_return;
   cutoff_ = cutoff;
-  auto write = [&] {
+  (void)co_await core::run_on(context_.blocking, [&] {
     return core::replace_file(marker(), std::to_string(cutoff.time_since_epoch().count()), 0600);
-  };
-  (void)co_await core::run_on(context_.blocking, std::move(write));
+  });
 }
 
 Task<Result<void>> OldTags::set_consent(bool given) {

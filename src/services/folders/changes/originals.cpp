@@ -142,8 +142,9 @@ Task<Result<void>> supersede_suspect(FolderState& folder, const Version& old, li
       suspect.size == old.file.stamp.size &&
       (damage.kind == Kind::kUndecodable || damage.stamp.modified_ns == old.file.stamp.modified_ns);
   bool is_damage = in_place || damage.kind == Kind::kUnparsable;
-  auto compare = [&] { return begins_with_file(folder.absolute(successor), suspect); };
-  if (!is_damage) is_damage = co_await core::run_on(folder.context.disk, std::move(compare));
+  if (!is_damage)
+    is_damage = co_await core::run_on(folder.context.disk,
+                                      [&] { return begins_with_file(folder.absolute(successor), suspect); });
   if (is_damage) co_return co_await release_version(folder, old, suspect, successor, Proof::kNoAudio, no_key);
   Version version{old.path, {.stamp = damage.stamp, .hash = suspect.audio}};
   co_return co_await supersede(folder, std::move(version), std::move(successor));

@@ -49,14 +49,13 @@ constexpr core::Duration kEvictionPeriod = std::chrono::minutes(5);
 
 Task<void> evict_file(const Context& context, core::Digest file) {
   const auto rows = co_await context.referenced_songs.rows_with(file);
-  auto evict = [&] {
+  co_await core::run_on(context.blocking, [&] {
     for (const core::Song& row : rows.value_or(std::vector<core::Song>())) {
       context.evict(row);
       // An earlier version was cached under its song's id.
       if (const auto hold = core::Hold::of(row)) context.evict({.id = hold->song, .audio = file});
     }
-  };
-  co_await core::run_on(context.blocking, std::move(evict));
+  });
 }
 
 Task<Result<void>> announce_erased(const Context& context, const std::set<core::Digest>& files) {
@@ -111,9 +110,10 @@ bool exists_on_disk(const std::string& file) {
 /// None if the folder's mount hangs.
 template <class T>
 Task<std::optional<T>> probe_path(FolderState& folder, std::string path, T (*probe)(const std::string&)) {
-  auto call = [file = folder.absolute(path), probe] { return probe(file); };
-  auto look = [&] { return unless_hung(folder.settings.path, kMountTimeout, call); };
-  co_return co_await core::run_on(folder.context.disk, std::move(look));
+  co_return co_await core::run_on(folder.context.disk, [&] {
+    return unless_hung(folder.settings.path, kMountTimeout,
+                       [file = folder.absolute(path), probe] { return probe(file); });
+  });
 }
 
 /// Whether the path may have another recording than its last entry, because no scan has read it since.

@@ -58,14 +58,13 @@ void leave_to_restore(ScanProgress& scan) {
 }
 
 Task<std::vector<std::string>> unwritten_files(FolderState& folder) {
-  auto look = [&folder, entries = present_entries(folder.list)] {
+  co_return co_await core::run_on(folder.context.disk, [&folder, entries = present_entries(folder.list)] {
     std::vector<std::string> absent;
     for (const auto& entry : entries) {
       if (!rules::scanning::regular_file_stamp(folder.absolute(entry.first))) absent.push_back(entry.first);
     }
     return absent;
-  };
-  co_return co_await core::run_on(folder.context.disk, std::move(look));
+  });
 }
 
 Task<Result<void>> adopt_restored_files(FolderState& folder, std::vector<std::string> paths,
@@ -100,15 +99,14 @@ Task<Result<void>> adopt_restored_files(FolderState& folder, std::vector<std::st
 
 Task<bool> has_listed_files(const Context& context, SharedFileList& list, std::string root) {
   constexpr std::size_t kSampleFiles = 64;
-  auto look = [&root, entries = present_entries(list)] {
+  co_return co_await core::run_on(context.disk, [&root, entries = present_entries(list)] {
     int lead = 0;
     for (std::size_t i = 0; i < entries.size(); i += entries.size() / kSampleFiles + 1) {
       const auto stamp = rules::scanning::regular_file_stamp(root + '/' + entries[i].first);
       lead += stamp && stamp->size == entries[i].second.size ? 1 : -1;
     }
     return lead > 0;
-  };
-  co_return co_await core::run_on(context.disk, std::move(look));
+  });
 }
 
 }  // namespace kadenza::services::folders

@@ -86,11 +86,10 @@ Task<Result<void>> Restores::inherit() {
       KADENZA_CO_TRY_VOID(co_await enter(folder.id, Restore::Phase::kInherited, path));
   }
   co_await service_.add_configured();
-  auto unmark = [this] {
+  co_await core::run_on(context_.blocking, [this] {
     std::error_code ignored;  // the next start would inherit them again
     std::filesystem::remove(context_.directory / kSuccessorMarker, ignored);
-  };
-  co_await core::run_on(context_.blocking, std::move(unmark));
+  });
   inheriting_ = false;
   co_return Result<void>();
 }
@@ -142,8 +141,8 @@ Task<Result<void>> Restores::store(std::string id, std::optional<Restore> restor
   auto restores = restores_;
   restores.erase(id);
   if (restore) restores.emplace(id, std::move(*restore));
-  auto write = [&] { return save_restores(context_.directory, restores); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(context_.blocking, std::move(write)));
+  KADENZA_CO_TRY_VOID(
+      co_await core::run_on(context_.blocking, [&] { return save_restores(context_.directory, restores); }));
   restores_ = std::move(restores);
   if (const auto folder = local(id); folder && folder->state().restoring != is_writing(id)) {
     folder->state().restoring = is_writing(id);

@@ -42,8 +42,8 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
       : scan_(std::move(scan)), workers_(workers) {}
 
   Task<Result<void>> run() {
-    auto gather = [this] { return related_files(); };
-    KADENZA_CO_TRY(const auto unchanged, co_await core::run_on(context_.blocking, std::move(gather)));
+    KADENZA_CO_TRY(const auto unchanged,
+                   co_await core::run_on(context_.blocking, [this] { return related_files(); }));
     const auto imported = co_await import_all(unchanged);
     KADENZA_CO_TRY(const auto all_ended, co_await slots_.acquire(kGroupsTimeout, kGroupSlots));
     co_return imported;

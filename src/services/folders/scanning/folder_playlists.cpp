@@ -95,8 +95,8 @@ class PlaylistImport {
       : scan_(scan), folder_(scan.folder), context_(scan.folder.context) {}
 
   Task<Result<void>> run() {
-    auto list_remembered = [this] { return folder_.cache.playlist_paths(); };
-    KADENZA_CO_TRY(gone_, co_await core::run_on(context_.blocking, std::move(list_remembered)));
+    KADENZA_CO_TRY(
+        gone_, co_await core::run_on(context_.blocking, [this] { return folder_.cache.playlist_paths(); }));
     std::erase_if(gone_, [this](const std::string& path) { return !scan_.walk.is_gone(path); });
     for (const std::string& path : gone_) scan_.results.playlists[path] = std::nullopt;
     KADENZA_CO_TRY(const auto playlists, co_await files_to_import());
@@ -126,8 +126,9 @@ class PlaylistImport {
   Task<Result<std::map<std::string, SeenFile>>> files_to_import() {
     std::map<std::string, SeenFile> playlists;
     if (folder_.counts.added + folder_.counts.existing + folder_.counts.moved > 0) {
-      auto find = [this] { return folder_.cache.files_with(SeenFile::Result::kOpenPlaylist); };
-      KADENZA_CO_TRY(const auto open, co_await core::run_on(context_.blocking, std::move(find)));
+      KADENZA_CO_TRY(const auto open, co_await core::run_on(context_.blocking, [this] {
+                       return folder_.cache.files_with(SeenFile::Result::kOpenPlaylist);
+                     }));
       for (const SeenFile& file : open) {
         if (!scan_.walk.is_gone(file.path) && !is_within(file.path, scan_.walk.unreachable))
           playlists[file.path] = file;
@@ -226,8 +227,7 @@ class PlaylistImport {
     file.folder = folder_.settings.id;
     file.path = path;
     KADENZA_CO_TRY(file.other_folders, co_await other_folders());
-    auto read_cache = [&] { return recall(file); };
-    KADENZA_CO_TRY(const auto before, co_await core::run_on(context_.blocking, std::move(read_cache)));
+    KADENZA_CO_TRY(const auto before, co_await core::run_on(context_.blocking, [&] { return recall(file); }));
     ResolvedEntries entries;
     if (rules::ingest::is_nsp_name(path)) {
       playlist.nsp = bytes;

@@ -63,15 +63,16 @@ Task<Result<FileFacts>> GroupImport::facts_of(const SeenFile& file, bool audio) 
     if (role == rules::ingest::FileRole::kPicture) co_return FileFacts();
     const auto limit = rules::ingest::text_bytes_max(role);
     if (size > limit) co_return rules::ingest::text_facts(role, size, {});
-    auto read_text = [&] { return read_whole_file(path, limit, context_.private_directories); };
-    KADENZA_CO_TRY(const auto text, co_await core::run_on(context_.disk, std::move(read_text)));
+    KADENZA_CO_TRY(const auto text, co_await core::run_on(context_.disk, [&] {
+                     return read_whole_file(path, limit, context_.private_directories);
+                   }));
     co_return rules::ingest::text_facts(role, text.size(), text);
   }
   std::vector<core::ByteRange> ranges{{0, size}};
   if (size > kHeadBytes + kTailBytes) ranges = {{0, kHeadBytes}, {size - kTailBytes, kTailBytes}};
   for (std::uint64_t total = kHeadBytes + kTailBytes;;) {
-    auto read_parts = [&] { return read_ranges(path, ranges); };
-    KADENZA_CO_TRY(auto parts, co_await core::run_on(context_.disk, std::move(read_parts)));
+    KADENZA_CO_TRY(auto parts,
+                   co_await core::run_on(context_.disk, [&] { return read_ranges(path, ranges); }));
     rules::ingest::Excerpts excerpts{size, {}};
     for (std::size_t i = 0; i < ranges.size(); ++i)
       excerpts.parts.push_back({ranges[i].offset, std::move(parts[i])});
@@ -88,13 +89,12 @@ Task<Result<FileFacts>> GroupImport::facts_of(const SeenFile& file, bool audio) 
 }
 
 Task<bool> GroupImport::read() {
-  auto check = [this] {
+  const auto settled = co_await core::run_on(context_.disk, [this] {
     std::vector<bool> settled(files_.size(), true);
     for (std::size_t i = 0; i < audio_; ++i)
       settled[i] = !files_[i].changed || scan_.is_settled(files_[i].seen);
     return settled;
-  };
-  const auto settled = co_await core::run_on(context_.disk, std::move(check));
+  });
   bool only_unsettled = false;
   for (std::size_t i = 0; i < audio_; ++i) {
     if (settled[i]) continue;
@@ -273,8 +273,8 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
     scan_.results.files.push_back(std::move(file));
     co_return;
   }
-  auto stat_again = [&] { return rules::scanning::regular_file_stamp(folder_.absolute(file.path)); };
-  const auto stamp = co_await core::run_on(context_.disk, std::move(stat_again));
+  const auto stamp = co_await core::run_on(
+      context_.disk, [&] { return rules::scanning::regular_file_stamp(folder_.absolute(file.path)); });
   if (stamp == file.stamp) {
     scan_.record(std::move(file), added.error());
   } else {
@@ -285,10 +285,10 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
 Task<Result<std::optional<core::Image>>> GroupImport::picture(std::size_t file) {
   KADENZA_CO_TRY(const auto turn, co_await preparing_.acquire(kFileTimeout));
   if (const auto kept = pictures_.find(file); kept != pictures_.end()) co_return kept->second;
-  auto read_picture = [this, path = folder_.absolute(files_[sources_[file]].seen.path)] {
-    return read_whole_file(path, rules::ingest::kFolderCoverBytesMax, context_.private_directories);
-  };
-  const auto bytes = co_await core::run_on(context_.disk, std::move(read_picture));
+  const auto bytes =
+      co_await core::run_on(context_.disk, [this, path = folder_.absolute(files_[sources_[file]].seen.path)] {
+        return read_whole_file(path, rules::ingest::kFolderCoverBytesMax, context_.private_directories);
+      });
   Result<core::Image> image;
   if (bytes) {
     std::vector<std::uint8_t> original(bytes->begin(), bytes->end());
@@ -352,12 +352,11 @@ Task<std::vector<core::PreviousFile>> GroupImport::previous_files(std::string pa
   };
   auto previous = folder_.list->known().previous(path, stream, is_gone);
   if (candidates.empty()) co_return previous;
-  auto look = [&] {
+  co_await core::run_on(context_.disk, [&] {
     for (const std::string& other : candidates) {
       if (!rules::scanning::regular_file_stamp(folder_.absolute(other))) gone.insert(other);
     }
-  };
-  co_await core::run_on(context_.disk, std::move(look));
+  });
   // When files take each other's names, the list has a song at its old path until that path is filed too.
   const auto was_here = [&stream](const core::PreviousFile& was) {
     return was.relation == core::PreviousFile::Relation::kSamePath && was.identity.stream == stream;
@@ -487,8 +486,9 @@ Task<Result<std::string>> GroupImport::receive_image(const SeenFile& file) {
   KADENZA_CO_TRY(const auto image, co_await context_.media.receive_image(core::owner_key(scan_.owner)));
   for (std::uint64_t offset = 0; offset < file.stamp.size; offset += kImagePieceBytes) {
     const std::vector<core::ByteRange> range{{offset, std::min(kImagePieceBytes, file.stamp.size - offset)}};
-    auto read_piece = [&] { return read_ranges(folder_.absolute(file.path), range); };
-    KADENZA_CO_TRY(const auto piece, co_await core::run_on(context_.disk, std::move(read_piece)));
+    KADENZA_CO_TRY(const auto piece, co_await core::run_on(context_.disk, [&] {
+                     return read_ranges(folder_.absolute(file.path), range);
+                   }));
     KADENZA_CO_TRY_VOID(co_await image->write(piece.front()));
   }
   co_return image->finish();

@@ -35,10 +35,9 @@ core::Task<void> note_hard_links(ScanProgress& scan) {
       inodes.try_emplace(path);
   }
   if (inodes.empty()) co_return;
-  auto look = [&] {
+  co_await core::run_on(folder.context.disk, [&] {
     for (auto& [path, inode] : inodes) inode = rules::scanning::file_status(folder.absolute(path)).inode;
-  };
-  co_await core::run_on(folder.context.disk, std::move(look));
+  });
   for (const auto& [path, inode] : inodes) {
     if (known.find(path) == nullptr) continue;
     auto file = *known.find(path);

@@ -19,8 +19,8 @@ namespace kadenza::services::folders {
 core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   constexpr std::size_t kSongsPerLookup = 500;
   const Context& context = folder.context;
-  auto scanned = [&folder] { return folder.cache.directories(); };
-  KADENZA_CO_TRY(const auto directories, co_await core::run_on(context.blocking, std::move(scanned)));
+  KADENZA_CO_TRY(const auto directories,
+                 co_await core::run_on(context.blocking, [&folder] { return folder.cache.directories(); }));
   if (directories.empty()) co_return true;
   // Stream the saved entries, so that an unchanged folder need not load its list into memory.
   std::map<std::string, core::FileIdentity> unreferenced;
@@ -66,8 +66,7 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   if (changes.files.empty()) co_return complete;
   core::log::warn("{}: references.log lacks {} files, which are read again", folder.settings.path,
                   changes.files.size());
-  auto write = [&] { return folder.cache.apply(changes); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(context.blocking, std::move(write)));
+  KADENZA_CO_TRY_VOID(co_await core::run_on(context.blocking, [&] { return folder.cache.apply(changes); }));
   co_return complete;
 }
 

@@ -49,8 +49,7 @@ Task<Result<std::optional<rules::ingest::Damage>>> list_plain_file(ScanProgress&
   KADENZA_CO_TRY(const auto slot, co_await scan.start_reading(file));
   KADENZA_CO_TRY(auto checked, co_await scan.damage.open(folder, file, core::owner_key(scan.owner)));
   const auto hash = std::exchange(checked.opened, nullptr)->audio();
-  auto check = [&] { return scan.is_settled(file); };
-  const bool settled = co_await core::run_on(folder.context.disk, std::move(check));
+  const bool settled = co_await core::run_on(folder.context.disk, [&] { return scan.is_settled(file); });
   if (!settled)
     co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
 
@@ -78,8 +77,8 @@ Task<Result<std::optional<rules::ingest::Damage>>> list_plain_file(ScanProgress&
 Task<PathSet> music_images(ScanProgress& scan) {
   FolderState& folder = scan.folder;
   if (!folder.settings.disc_images || !folder.settings.companions) co_return PathSet();
-  auto find = [&scan] { return find_disc_images(scan.folder, scan.walk); };
-  auto images = co_await core::run_on(folder.context.disk, std::move(find));
+  auto images = co_await core::run_on(folder.context.disk,
+                                      [&scan] { return find_disc_images(scan.folder, scan.walk); });
   for (const auto& [directory, walked] : scan.walk.changed) {
     for (const WalkedFile& file : walked) {
       const auto* known =
@@ -114,8 +113,9 @@ Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const M
   }
   for (SeenFile& file : std::exchange(scan.refused, {})) files.push_back(std::move(file));
   if (!has_audio) co_return files;
-  auto read = [&scan] { return scan.folder.cache.files_with(SeenFile::Result::kOther); };
-  KADENZA_CO_TRY(auto left_out, co_await core::run_on(scan.folder.context.blocking, std::move(read)));
+  KADENZA_CO_TRY(auto left_out, co_await core::run_on(scan.folder.context.blocking, [&scan] {
+                   return scan.folder.cache.files_with(SeenFile::Result::kOther);
+                 }));
   for (SeenFile& file : left_out) {
     if (!changed.contains(file.path) && !scan.walk.is_gone(file.path) &&
         !is_within(file.path, scan.walk.unreachable) &&

@@ -44,8 +44,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
   Task<Result<ScanOutcome>> run(ScanRequest request) {
     ScanOutcome outcome;
     const bool everything = request.scope.contains("");
-    auto walk = [this, &request] { return look(request); };
-    auto walked = co_await core::run_on(context_.disk, std::move(walk));
+    auto walked = co_await core::run_on(context_.disk, [this, &request] { return look(request); });
     if (!walked && walked.error().code != core::Errc::kUnavailable) co_return std::unexpected(walked.error());
     if (!walked) outcome.offline = walked.error().detail;
     if (outcome.offline) co_return outcome;
@@ -160,8 +159,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
   /// Checks that an incomplete list has an entry for every cached song. Without its entry, a retagged file
   /// would become a new song and a deletion would be missed.
   Task<Result<void>> check_partial_list() {
-    auto read = [this] { return folder_.cache.files_with(SeenFile::Result::kSong); };
-    KADENZA_CO_TRY(const auto songs, co_await core::run_on(context_.blocking, std::move(read)));
+    KADENZA_CO_TRY(const auto songs, co_await core::run_on(context_.blocking, [this] {
+                     return folder_.cache.files_with(SeenFile::Result::kSong);
+                   }));
     const auto is_listed = [this](const SeenFile& file) {
       return folder_.list->known().find(file.path) != nullptr;
     };
@@ -212,8 +212,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
     progress_.results.gone_directories = walk_.structure.gone_directories;
     progress_.results.gone_files = walk_.structure.gone_files;
     KADENZA_CO_TRY_VOID(co_await progress_.checkpoint());
-    auto count = [this] { return folder_.cache.count(SeenFile::Result::kOther); };
-    KADENZA_CO_TRY(const auto left_out, co_await core::run_on(context_.blocking, std::move(count)));
+    KADENZA_CO_TRY(const auto left_out, co_await core::run_on(context_.blocking, [this] {
+                     return folder_.cache.count(SeenFile::Result::kOther);
+                   }));
     if (left_out == folder_.left_out) co_return Result<void>();
     KADENZA_CO_TRY_VOID(co_await file_lists::set_left_out(context_.documents, folder_.settings.id, left_out,
                                                           context_.deadline()));
@@ -264,7 +265,7 @@ Task<Result<void>> queue_rereads(FolderState& folder, PathSet& scope) {
                              core::message("folder_file_queued", "it will be read again")});
   }
   if (changes.files.empty()) co_return Result<void>();
-  auto write = [&]() -> Result<void> {
+  co_return co_await core::run_on(folder.context.blocking, [&]() -> Result<void> {
     // The walk would never clear a file of a directory that it does not know.
     KADENZA_TRY(const auto directories, folder.cache.directories());
     for (const SeenFile& file : changes.files) {
@@ -272,8 +273,7 @@ Task<Result<void>> queue_rereads(FolderState& folder, PathSet& scope) {
       if (!directory.empty() && !directories.contains(directory)) changes.directories[directory] = false;
     }
     return folder.cache.apply(changes);
-  };
-  co_return co_await core::run_on(folder.context.blocking, std::move(write));
+  });
 }
 
 Task<Result<ScanOutcome>> scan_pass(FolderState& folder, core::Principal owner, ScanRequest request,

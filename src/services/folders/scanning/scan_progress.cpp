@@ -136,8 +136,8 @@ Task<Result<void>> ScanProgress::checkpoint() {
   }
   KADENZA_CO_TRY_VOID(co_await folder.context.referenced_songs.flush());
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
-  auto write = [this, &changes] { return folder.cache.apply(changes); };
-  co_return co_await core::run_on(folder.context.blocking, std::move(write));
+  co_return co_await core::run_on(folder.context.blocking,
+                                  [this, &changes] { return folder.cache.apply(changes); });
 }
 
 }  // namespace kadenza::services::folders

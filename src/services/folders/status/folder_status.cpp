@@ -116,18 +116,19 @@ Task<PathSet> merely_ignored(const FolderState& folder, const CoverageCounter::L
     if (is_deleted_entry(entry) && is_within(entry.whole->first, ignored)) paths.insert(entry.whole->first);
   }
   if (paths.empty()) co_return paths;
-  auto existing = [root = std::filesystem::path(folder.settings.path), paths] {
-    PathSet found;
-    std::error_code error;
-    if (std::filesystem::is_empty(root, error) || error) return paths;
-    for (const std::string& path : paths) {
-      if (std::filesystem::exists(root / path, error) || error) found.insert(path);
-    }
-    return found;
-  };
   // Under a name of its own, so that a long list does not make scans take the folder for hung.
-  auto look = [&] { return unless_hung(folder.settings.path + "/.", kMountTimeout, existing); };
-  const auto found = co_await core::run_on(folder.context.blocking, std::move(look));
+  const auto found = co_await core::run_on(folder.context.blocking, [&] {
+    return unless_hung(folder.settings.path + "/.", kMountTimeout,
+                       [root = std::filesystem::path(folder.settings.path), paths] {
+                         PathSet found;
+                         std::error_code error;
+                         if (std::filesystem::is_empty(root, error) || error) return paths;
+                         for (const std::string& path : paths) {
+                           if (std::filesystem::exists(root / path, error) || error) found.insert(path);
+                         }
+                         return found;
+                       });
+  });
   co_return found.value_or(paths);
 }
 
@@ -554,8 +555,8 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
 Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files, bool scanning) {
   const Context& context = folder_.context;
   const std::string& id = folder_.settings.id;
-  auto read = [this] { return files_without_song(folder_.cache); };
-  KADENZA_CO_TRY(auto seen, co_await core::run_on(context.blocking, std::move(read)));
+  KADENZA_CO_TRY(auto seen, co_await core::run_on(context.blocking,
+                                                  [this] { return files_without_song(folder_.cache); }));
   // A file that was found gone is queued without a stamp, and no scan reads it before its restore has ended.
   if (folder_.restoring)
     std::erase_if(seen, [](const auto& file) { return file.second.stamp == rules::ingest::FileStamp(); });

@@ -329,8 +329,8 @@ Task<bool> may_list_again(FolderState& folder, std::string path) {
 
 Task<Result<std::vector<std::string>>> files_to_list_again(FolderState& folder) {
   const Context& context = folder.context;
-  auto read = [&folder] { return scanned_files(folder.cache); };
-  KADENZA_CO_TRY(auto scanned, co_await core::run_on(context.blocking, std::move(read)));
+  KADENZA_CO_TRY(auto scanned,
+                 co_await core::run_on(context.blocking, [&folder] { return scanned_files(folder.cache); }));
   file_lists::FileVisitor compare = [&scanned](const std::string& path,
                                                const rules::ingest::KnownFile& entry) {
     const auto found = scanned.find(path);

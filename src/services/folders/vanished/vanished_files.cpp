@@ -167,8 +167,8 @@ Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays) {
     }
   }
   if (gone.empty() || strays * kGonePerStray > gone.size()) co_return false;
-  auto is_absent = [&] { return !rules::scanning::regular_file_stamp(folder.absolute(example)); };
-  co_return co_await core::run_on(folder.context.disk, std::move(is_absent));
+  co_return co_await core::run_on(
+      folder.context.disk, [&] { return !rules::scanning::regular_file_stamp(folder.absolute(example)); });
 }
 
 Task<Result<void>> forget_vanished(ScanProgress& scan) {

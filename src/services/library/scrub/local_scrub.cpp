@@ -36,15 +36,14 @@ core::Task<core::Result<std::vector<core::Song>>> LocalScrub::records(std::optio
 core::Task<core::Result<void>> LocalScrub::verify(core::SongId id, std::uint64_t first, std::uint64_t count) {
   KADENZA_CO_TRY(const auto record, co_await library_.song_store.record(id));
   bool is_stored = false;
-  auto work = [&] {
+  auto in_folders = co_await core::run_on(library_.audio_waiters(), [&] {
     if (first == 0 && library_.sidecars.read(id) != *record) {
       if (const auto written = library_.writer.reconcile(std::span(&id, 1)); !written)
         core::log::debug("cannot rewrite the sidecar of song {}: {}", id.text(), written.error().detail);
     }
     is_stored = !library_.folder_files.is_reference(record->song.audio);
     return library_.reference_store->verify(*record, first, count);
-  };
-  auto in_folders = co_await core::run_on(library_.audio_waiters(), std::move(work));
+  });
   const auto stored_chunks = is_stored ? count : 0;  // none leaves the cover
   KADENZA_CO_TRY_VOID(co_await library_.song_store.verify(id, first, stored_chunks));
   // An offline folder must not keep the rest of a stored copy from being read.
@@ -53,8 +52,8 @@ core::Task<core::Result<void>> LocalScrub::verify(core::SongId id, std::uint64_t
 }
 
 core::Task<void> LocalScrub::save(ScrubState state) {
-  auto work = [&] { return save_scrub_state(library_.options.data / kScrubFile, state); };
-  const auto saved = co_await core::run_on(library_.options.blocking, std::move(work));
+  const auto saved = co_await core::run_on(
+      library_.options.blocking, [&] { return save_scrub_state(library_.options.data / kScrubFile, state); });
   if (!saved) core::log::warn("cannot save the position of the scrub: {}", saved.error().detail);
 }
 

@@ -63,19 +63,18 @@ core::Task<core::Result<core::SearchResults>> LyricsSearch::search(core::SearchR
 
 core::Task<core::Result<ShardHits>> LyricsSearch::find(ShardQuery query, core::Deadline deadline) {
   KADENZA_CO_TRY_VOID(check_limits(query));
-  auto work = [this, &query, deadline]() -> core::Result<ShardHits> {
+  co_return co_await core::run_on(strand_, [this, &query, deadline]() -> core::Result<ShardHits> {
     if (parts_.clock.now() > deadline) return ShardHits{};
     KADENZA_TRY_VOID(index_.follow(wanted()));  // lyrics that were just replaced must not match
     return index_.find(query);
-  };
-  co_return co_await core::run_on(strand_, std::move(work));
+  });
 }
 
 core::Task<core::Result<LoadedHits>> LyricsSearch::load(ShardQuery query, ShardHits hits) {
   // A node sends loose matches if it has no better ones, but another node may have.
   if (std::ranges::any_of(hits.songs, LyricsIndex::is_verbatim))
     std::erase_if(hits.songs, std::not_fn(LyricsIndex::is_verbatim));
-  auto work = [this, &query, &hits]() -> core::Result<LoadedHits> {
+  co_return co_await core::run_on(parts_.blocking, [this, &query, &hits]() -> core::Result<LoadedHits> {
     const auto sought = sought_words(query.text);
     LoadedHits loaded;
     for (auto& hit : hits.songs) {
@@ -87,8 +86,7 @@ core::Task<core::Result<LoadedHits>> LyricsSearch::load(ShardQuery query, ShardH
       loaded.results.songs.push_back({std::move(*row), hit.score, std::move(marks), std::move(hit.line)});
     }
     return loaded;
-  };
-  co_return co_await core::run_on(parts_.blocking, std::move(work));
+  });
 }
 
 core::Task<core::Result<bool>> LyricsSearch::step(const LyricsReader& read) {
@@ -100,8 +98,8 @@ core::Task<core::Result<bool>> LyricsSearch::step(const LyricsReader& read) {
   KADENZA_CO_TRY(const auto waiting, co_await core::run_on(strand_, std::move(next)));
   if (!waiting) co_return more;
   const auto text = co_await read(waiting->song, waiting->lyrics, parts_.clock.now() + kLyricsReadTimeout);
-  auto store = [this, &waiting, &text] { return index_.store(*waiting, text); };
-  KADENZA_CO_TRY_VOID(co_await core::run_on(strand_, std::move(store)));
+  KADENZA_CO_TRY_VOID(
+      co_await core::run_on(strand_, [this, &waiting, &text] { return index_.store(*waiting, text); }));
   if (!text) co_await pause_for(kPauseAfterFailedRead);
   co_return true;
 }
