@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(kadenza VERSION 0.9.0 LANGUAGES C CXX)
+project(kadenza VERSION 0.10.0 LANGUAGES C CXX)
 
 if(NOT CMAKE_SIZEOF_VOID_P EQUAL 8)
   message(FATAL_ERROR "Kadenza needs a 64-bit system. On a Raspberry Pi, install the 64-bit edition of its OS.")

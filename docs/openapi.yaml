@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: Kadenza
-  version: 0.9.0
+  version: 0.10.0
   license: { name: AGPL-3.0-or-later, identifier: AGPL-3.0-or-later }
   description: |
     The HTTP API of every Kadenza node.
