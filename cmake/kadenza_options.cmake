@@ -46,7 +46,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND mb_per_job GREATER 3000)
 endif()
 
 find_program(MOLD mold)
-if(MOLD AND NOT CMAKE_CROSSCOMPILING)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
+  # For the Cortex-A53 (Raspberry Pi 3 and Zero 2). Debian's GCC has these by default, and conda-forge's does not. Part of the work is the
+  # linker's, and mold ignores the request.
+  set(errata -mfix-cortex-a53-835769 -mfix-cortex-a53-843419)
+  add_compile_options("$<$<CXX_COMPILER_ID:GNU>:${errata}>")
+  add_link_options("$<$<CXX_COMPILER_ID:GNU>:${errata}>")
+elseif(MOLD AND NOT CMAKE_CROSSCOMPILING)
   set(CMAKE_LINKER_TYPE MOLD)
 endif()
 
