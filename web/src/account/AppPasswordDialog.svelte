@@ -2,7 +2,6 @@
   Creates an app password and shows, once, what to enter in a Subsonic app. -->
 <script lang="ts">
   import { createAppPassword } from '../api/accounts';
-  import { appServer } from '../api/links';
   import { t } from '../i18n/index.svelte';
   import { session } from '../session.svelte';
   import { explaining } from '../ui/attempt';
@@ -20,7 +19,7 @@
   async function run() {
     if (made) return 'open';
     const created = await explaining(createAppPassword(label.trim()), { 409: t('apps.taken') });
-    made = { password: created.password, server: await appServer(created) };
+    made = { password: created.password, server: created.server! };
     oncreated();
     return 'open';
   }

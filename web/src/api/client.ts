@@ -118,7 +118,7 @@ export const grouped = 'true';
 /** Its lists leave out the music that the listener hides. */
 export const shown = 'true';
 
-/** `start` matters only to the first page, and older nodes refuse it. */
+/** `start` matters only to the first page. */
 const paged = (query: Query): Query => ({ ...query, grouped, shown, start: query.cursor ? null : query.start });
 
 export const albums = (query: Query) => get<api.Page<api.Album>>('/albums', paged(query));
@@ -145,7 +145,6 @@ export const network = () => get<api.Network>('/network');
 export const lookup = (key: string) => get<api.Lookup>(`/network/lookup/${key}`);
 export const otherCopies = (id: string) => items<api.Song>(`/songs/${id}/copies`).catch(() => []);
 export const holders = (id: string) => get<api.Holders>(`/songs/${id}/holders`);
-/** Older nodes answer 404. */
 export const sources = (id: string, signal?: AbortSignal) => get<api.SongSources>(`/songs/${id}/sources`, {}, signal);
 
 export const logIn = (user: string, password: string) =>

@@ -13,7 +13,7 @@ export type Mark = 'hidden' | 'removed';
 /** Between requests, each of which the node holds for up to 4 s. */
 const pausesMs = [500, 1_000, 2_000, 4_000, 8_000];
 
-/** Repeats the request while the lookup is pending. Any error counts as `off`, since older nodes lack these routes. */
+/** Repeats the request while the lookup is pending. Any error counts as `off`. */
 export async function lookUp<T extends { state: FetchedState }>(
   path: string,
   signal: AbortSignal,

@@ -30,7 +30,7 @@ export const importNsp = (file: File) =>
 export const previewPlaylist = (rules: SmartRules, signal: AbortSignal) =>
   request<SmartPreview>('POST', '/playlists/preview?limit=25', { rules }, signal);
 
-/** Older nodes leave out some members. */
+/** That of an M3U file has only some members. */
 export interface ImportReport {
   tracks?: number;
   matched?: number;
@@ -50,7 +50,6 @@ export interface ImportReport {
   skipped?: ({ name: string; name_id?: string; reason: string } & Partial<Schemas['Message']>)[];
 }
 export type ImportOptions = { dry_run?: 'true'; accept?: string; refuse?: string };
-/** Compress the file of a dry run: an older node ignores `dry_run`, but refuses a compressed file. */
 export const importData = (name: string, file: Blob, options: ImportOptions, signal?: AbortSignal) =>
   request<ImportReport>('POST', withQuery('/me/import', { name, ...options }), file, signal);
 

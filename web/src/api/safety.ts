@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What the safety page shows and does.
-import { ApiError, get, request } from './client';
+import { get, request } from './client';
 import type { ResponseOf, Schemas } from './types';
 
 export type Finding = Schemas['Finding'];
@@ -14,21 +14,12 @@ export type AlbumFiles = Schemas['FilesByAlbum']['albums'][number];
 export type SongSet = Schemas['SongSet'];
 export type LibraryHealth = Schemas['Health'];
 export type NodeHealth = LibraryHealth['nodes'][number];
-/** An older node gives only findings. */
-export type Safety = Omit<Schemas['Safety'], 'verdict'> & Partial<Pick<Schemas['Safety'], 'verdict'>>;
+export type Safety = Schemas['Safety'];
 
 /** Keeps a request with long paths small, and its response within the worker's timeout. */
 const acceptBatch = 100;
 
-export async function safety(): Promise<Safety> {
-  try {
-    return await get<Safety>('/safety');
-  } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 404) throw error;
-    return { ...(await get<Schemas['Findings']>('/doctor')), nodes: [], folders: [] };
-  }
-}
-
+export const safety = () => get<Safety>('/safety');
 export const libraryHealth = () => get<LibraryHealth>('/health');
 export const localFolders = async () => (await get<{ folders: FolderStatus[] }>('/folders')).folders;
 export const scanFolders = () => request<unknown>('POST', '/folders/scan');

@@ -12,7 +12,7 @@ export async function roots(): Promise<Schemas['DirectoryName'][]> {
   return items;
 }
 
-/** Asks once, and before a menu opens, so that its items do not move. False on an older node. */
+/** Asks once, and before a menu opens, so that its items do not move. */
 export function hasBrowsableFolders(): { readonly current: boolean } {
   if (!asked) void roots().catch(() => {});
   asked = true;

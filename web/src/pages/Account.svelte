@@ -4,7 +4,6 @@
   import * as accounts from '../api/accounts';
   import { Answer } from '../api/pager.svelte';
   import * as personal from '../api/personal';
-  import { shareLink } from '../api/links';
   import { date, joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import { saveFile } from '../library/save_file';
@@ -28,14 +27,12 @@
     confirmAction(t('action.revoke_named', { name: description }), t('share.revoke.why'), t('action.revoke'), () =>
       personal.deleteShare(id).then(shares.load),
     );
-  async function showShare(share: personal.Share) {
-    const { description } = share;
-    const value = await shareLink(share);
+  function showShare({ description, url }: personal.Share) {
     openDialog(import('../ui/CopyDialog.svelte'), {
       title: description,
       text: t('share.about'),
       label: t('share.link'),
-      value,
+      value: url!,
       qr: true,
     });
   }

@@ -35,7 +35,7 @@
   {#if phone.current}<AddedByFilter />{/if}
 </PageTitle>
 {#if !phone.current}<AddedByFilter />{/if}
-{#if alphabetical}<Letters error={pager.cursor ? null : pager.error} />{/if}
+{#if alphabetical}<Letters />{/if}
 {#snippet skeleton()}<SkeletonGrid />{/snippet}
 <States partial={pager.partial} />
 <Grid>{#each pager.items as album (album.id)}<AlbumCard {album} />{/each}</Grid>

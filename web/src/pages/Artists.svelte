@@ -29,7 +29,7 @@
   <Choice compact label={t('order.show')} value={scope} options={scopes.map((value) => ({ value, text: t(`artists.${value}`) }))}
     onchoose={(show) => go(api.withQuery('/artists', { show, start }), { replace: true })} />
 </PageTitle>
-<Letters error={pager.cursor ? null : pager.error} />
+<Letters />
 {#snippet skeleton()}<SkeletonGrid round />{/snippet}
 <States partial={pager.partial} />
 <Grid>{#each pager.items as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid>

@@ -60,12 +60,8 @@
 
   async function read(): Promise<api.Playlist> {
     const playlistId = id;
-    const first = await api.playlist(playlistId, headLength).catch((error: unknown) => {
-      // Older nodes do not know the limit.
-      if (error instanceof ApiError && error.status === 400) return null;
-      throw error;
-    });
-    if (first && first.entries.length !== headLength) return first;
+    const first = await api.playlist(playlistId, headLength);
+    if (first.entries.length !== headLength) return first;
     head = first;
     const whole = await api.playlist(playlistId);
     if (headQueued === player.queue.nextKey) player.append(whole.entries.slice(headLength).map(({ song }) => song));

@@ -2,7 +2,6 @@
 <script lang="ts">
   import { version } from '../../package.json';
   import * as api from '../api/client';
-  import { signInLink } from '../api/links';
   import { Answer } from '../api/pager.svelte';
   import { privacy, setPrivacy } from '../api/personal';
   import { bytes, joined, songCount, span } from '../format';
@@ -33,7 +32,7 @@
 
   async function makeLink() {
     const made = await api.oneTimeCode();
-    link = { url: await signInLink(made), minutes: Math.round(made.expires_in_s / 60) };
+    link = { url: made.url!, minutes: Math.round(made.expires_in_s / 60) };
   }
   function choose(wanted: Language) {
     preferences.language = wanted;

@@ -47,7 +47,7 @@
     <button class="button small" aria-label={shuffle} onclick={() => (artist ? playQuery(context, { artist }, true) : shuffleAll(context))}><Shuffle size={16} /> <span>{shuffle}</span></button>
   </div>
 </PageTitle>
-{#if order === 'title'}<Letters error={pager.cursor ? null : pager.error} />{/if}
+{#if order === 'title'}<Letters />{/if}
 {#snippet skeleton()}<SkeletonRows />{/snippet}
 <States partial={pager.partial} />
 <VirtualList items={pager.items} rowHeight={60} label={title} onend={() => pager.more()}>

@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The settings that are stored with the account. An older node has none. -->
+  The settings that are stored with the account. -->
 <script lang="ts">
   import { Answer } from '../api/pager.svelte';
   import { changeProfile, profile, type ProfileChanges } from '../api/people';

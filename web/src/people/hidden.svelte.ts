@@ -12,7 +12,7 @@ let known = $state.raw<{ user: unknown; hidden: Hidden } | null>(null);
 /** Changes go one at a time, since each replaces a whole list. */
 let changing: Promise<unknown> = Promise.resolve();
 
-/** Null until it is read, and on an older node. */
+/** Null until it is read. */
 export const hidden = (): Hidden | null => (known && known.user === session.originalName ? known.hidden : null);
 
 /** Another device may have changed it. On a failure it stays as it is. */

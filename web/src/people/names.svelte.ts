@@ -3,7 +3,6 @@ import { people, type Person } from '../api/people';
 
 let known = $state.raw<Person[]>([]);
 
-/** Empty on an older node. */
 export const knownPeople = (): Person[] => known;
 
 const find = (user: string) => known.find((one) => one.user === user);

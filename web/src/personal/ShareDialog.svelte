@@ -2,7 +2,6 @@
 <script lang="ts">
   import { Answer } from '../api/pager.svelte';
   import { createShare, sharePolicy, type ShareItem } from '../api/personal';
-  import { shareLink } from '../api/links';
   import { t } from '../i18n/index.svelte';
   import CopyField from '../ui/CopyField.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -20,7 +19,7 @@
 
   async function run() {
     if (link) return 'open';
-    link = await shareLink(await createShare(item, name, days ? Date.now() + days * dayMs : null));
+    link = (await createShare(item, name, days ? Date.now() + days * dayMs : null)).url!;
     return 'open';
   }
 </script>

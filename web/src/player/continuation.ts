@@ -52,18 +52,15 @@ export async function radioSongs(
 }
 
 /**
- * The next page of a long list. Shuffle all has no cursor: it draws until a draw brings nothing new. On an older node, or
- * if every song is of a skipped genre, it pages through the query.
+ * The next page of a long list. Shuffle all has no cursor: it draws until a draw brings nothing new. If every song is of
+ * a skipped genre, it pages through the query.
  */
 export async function nextPage(
   rest: queues.Rest,
   queued: queues.Entry[],
 ): Promise<{ items: Song[]; next: string | null }> {
   if (rest.drawn && !rest.cursor) {
-    const drawn = await randomSongs(drawSize).catch((error: unknown) => {
-      if (error instanceof ApiError && error.status === 404) return [];
-      throw error;
-    });
+    const drawn = await randomSongs(drawSize);
     const ids = new Set(queued.map(({ song }) => song.id));
     const fresh = drawn.filter(({ id }) => !ids.has(id));
     const goesOn = fresh.length > (drawn.length < drawSize ? queues.restPageSize : 0);

@@ -2,7 +2,6 @@
   Creates a smart playlist or edits one, beside a preview of its songs. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { ApiError } from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import { changePlaylist, createPlaylist, type Playlist } from '../api/personal';
   import { t } from '../i18n/index.svelte';
@@ -44,8 +43,7 @@
       refreshPlaylists();
       go(`/playlist/${id}`, { replace: true });
     } catch (error) {
-      // Only the node's own words say that other nodes need an upgrade.
-      problem = (error instanceof ApiError && error.status === 503 && error.detail) || errorText(error);
+      problem = errorText(error);
     } finally {
       busy = false;
     }

@@ -28,7 +28,6 @@
   }
   async function load(id: string) {
     const before = revision;
-    // An older node lacks the route.
     const next = await folderControls(id).catch(() => null);
     if (next && revision === before) show(next);
   }

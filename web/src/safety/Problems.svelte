@@ -24,8 +24,7 @@
 
 {#snippet cards(findings: Finding[])}
   {#each findings as finding, index (index)}
-    <!-- An older node gives no problem a title. -->
-    <Problem {finding} {node} folders={report.folders} minor={!finding.title && !!report.verdict} />
+    <Problem {finding} {node} folders={report.folders} minor={!finding.title} />
   {/each}
 {/snippet}
 

@@ -28,7 +28,7 @@
 {#if report}
   <Problems {report} />
   {#each toReview as folder (folder.id)}<FolderFiles {folder} onchanged={check.run} />{/each}
-  {#if report.verdict}<Folders folders={report.folders} onchanged={check.run} />{/if}
+  <Folders folders={report.folders} onchanged={check.run} />
   <Nodes nodes={report.nodes} />
   <div class="panel">
     <PassedChecks findings={report.findings} />

@@ -29,8 +29,8 @@
 <section aria-label={t('safety.verdict')}>
   <span style:color="var({look.colour})"><look.Icon size="100%" strokeWidth={1.7} /></span>
   <div role="status">
-    {#if check.report}
-      <h2>{verdict ? serverText(verdict) : t('safety.older_node')}</h2>
+    {#if verdict}
+      <h2>{serverText(verdict)}</h2>
     {:else}
       <h2 class="muted">{t('safety.checking')}</h2>
       <span class="hidden">{t('state.loading')}</span>

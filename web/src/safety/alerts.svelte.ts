@@ -18,8 +18,8 @@ export function setAlerts(findings: Finding[]): void {
 export async function refreshAlerts(): Promise<void> {
   const before = revision;
   const response = await request<Schemas['Findings']>('GET', '/problems').catch(({ status }: ApiError) =>
-    // An older node lacks the route, and a former admin may not use it. An outage says nothing about the problems.
-    status === 404 || status === 403 ? { findings: [] } : null,
+    // A former admin may not use the route. An outage says nothing about the problems.
+    status === 403 ? { findings: [] } : null,
   );
   if (response && revision === before) setAlerts(response.findings);
 }

@@ -13,7 +13,7 @@ const alertIds = (findings: Finding[]): string =>
   String(findings.flatMap(({ alert, id }) => (alert ? [id] : [])).sort());
 
 const inProgress = ({ verdict, folders }: Safety): boolean =>
-  verdict?.state === 'copying' || folders.some((folder) => folder.online && folder.verdict === 'in_progress');
+  verdict.state === 'copying' || folders.some((folder) => folder.online && folder.verdict === 'in_progress');
 
 /** The safety report, kept current while the component that creates it is shown. */
 export class SafetyCheck {

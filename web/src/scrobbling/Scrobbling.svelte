@@ -51,29 +51,27 @@
   }
 </script>
 
-{#if services.error?.status !== 404}
-  <Panel title={t('scrobbling.title')} about={t('scrobbling.about')}>
-    <Records answer={services} name={(one) => one.name} detail={describe}>
-      {#snippet actions(one)}
-        {#if one.state === 'disconnected' || one.state === 'needs_reconnect'}
-          <button
-            class="chip"
-            aria-label={t('scrobbling.connect_named', { name: one.name })}
-            onclick={() => openDialog(import('./ConnectDialog.svelte'), { scrobbler: one, onconnected: changed })}
-          >
-            {t('scrobbling.connect')}
-          </button>
-        {/if}
-        {#if one.state === 'connected' || one.state === 'needs_reconnect'}
-          <button
-            class="chip"
-            aria-label={t('scrobbling.disconnect_named', { name: one.name })}
-            onclick={() => remove(one)}
-          >
-            {t('scrobbling.disconnect')}
-          </button>
-        {/if}
-      {/snippet}
-    </Records>
-  </Panel>
-{/if}
+<Panel title={t('scrobbling.title')} about={t('scrobbling.about')}>
+  <Records answer={services} name={(one) => one.name} detail={describe}>
+    {#snippet actions(one)}
+      {#if one.state === 'disconnected' || one.state === 'needs_reconnect'}
+        <button
+          class="chip"
+          aria-label={t('scrobbling.connect_named', { name: one.name })}
+          onclick={() => openDialog(import('./ConnectDialog.svelte'), { scrobbler: one, onconnected: changed })}
+        >
+          {t('scrobbling.connect')}
+        </button>
+      {/if}
+      {#if one.state === 'connected' || one.state === 'needs_reconnect'}
+        <button
+          class="chip"
+          aria-label={t('scrobbling.disconnect_named', { name: one.name })}
+          onclick={() => remove(one)}
+        >
+          {t('scrobbling.disconnect')}
+        </button>
+      {/if}
+    {/snippet}
+  </Records>
+</Panel>

@@ -12,22 +12,20 @@
   const services = new Answer(serviceSettings);
 </script>
 
-{#if services.error?.status !== 404}
-  <Panel title={t('scrobbling.title')} about={t('scrobbling.admin.about')}>
-    <Records
-      answer={services}
-      name={(one) => one.name}
-      detail={(one) => joined(one.url, one.has_api_key === false && t('scrobbling.no_key'))}
-    >
-      {#snippet actions(one)}
-        <button
-          class="chip"
-          aria-label={t('scrobbling.configure_named', { name: one.name })}
-          onclick={() => openDialog(import('./ServiceDialog.svelte'), { settings: one, onsaved: services.load })}
-        >
-          {t('scrobbling.configure')}
-        </button>
-      {/snippet}
-    </Records>
-  </Panel>
-{/if}
+<Panel title={t('scrobbling.title')} about={t('scrobbling.admin.about')}>
+  <Records
+    answer={services}
+    name={(one) => one.name}
+    detail={(one) => joined(one.url, one.has_api_key === false && t('scrobbling.no_key'))}
+  >
+    {#snippet actions(one)}
+      <button
+        class="chip"
+        aria-label={t('scrobbling.configure_named', { name: one.name })}
+        onclick={() => openDialog(import('./ServiceDialog.svelte'), { settings: one, onsaved: services.load })}
+      >
+        {t('scrobbling.configure')}
+      </button>
+    {/snippet}
+  </Records>
+</Panel>

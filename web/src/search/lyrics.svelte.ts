@@ -30,7 +30,6 @@ export class LyricHits {
       const controller = new AbortController();
       let timer: ReturnType<typeof setTimeout> | undefined;
       const ask = async (): Promise<void> => {
-        // An older node refuses.
         const found = await searchLyrics(q, hitsMax, controller.signal).catch(() => null);
         if (controller.signal.aborted) return;
         this.#take(named, found);

@@ -4,8 +4,6 @@
   import Headphones from '@lucide/svelte/icons/headphones';
   import ListPlus from '@lucide/svelte/icons/list-plus';
   import { isLocalLink } from '../api/link_scope';
-  import { hasRoute } from '../api/older_nodes';
-  import { ownNode } from '../base';
   import { joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import { isLoopback } from '../library/other_nodes';
@@ -19,24 +17,16 @@
   import Row from './Row.svelte';
   import type { Together } from './together.svelte';
 
-  const probeMs = 2_000;
-
   let { together }: { together: Together } = $props();
 
   const { session, user: me } = $derived(together);
   const listens = $derived(together.followed?.isOutput ?? false);
 
-  /** A node that does not answer may still be reachable for friends. */
-  const hasSessions = (node: string): Promise<boolean> =>
-    fetch(`${node}/api/v1/me/events`, { signal: AbortSignal.timeout(probeMs) }).then(hasRoute, () => true);
-
   /** At the address that most friends can reach. */
   async function linkTo(host: string): Promise<string> {
     const nodes = await middleware.nodes();
-    const path = `/listen/${encodeURIComponent(host)}`;
-    for (const node of [...nodes.filter((url) => !isLocalLink(url)), ...nodes.filter((url) => !isLoopback(url))])
-      if (node === ownNode || (await hasSessions(node))) return node + path;
-    return nodes[0] + path;
+    const node = nodes.find((url) => !isLocalLink(url)) ?? nodes.find((url) => !isLoopback(url)) ?? nodes[0];
+    return `${node}/listen/${encodeURIComponent(host)}`;
   }
 </script>
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { access, request, withQuery, type ApiError } from '../api/client';
+import { access, request, withQuery } from '../api/client';
 import type { Schemas, Song } from '../api/types';
-import { t } from '../i18n/index.svelte';
-import { Explained } from '../ui/attempt';
 import { noteName } from './names.svelte';
 
 export type SessionEntry = Schemas['SessionEntry'];
@@ -37,15 +35,7 @@ export async function readSession(host: string): Promise<Session> {
 
 export async function sendCommand(host: string, command: Command, known?: Session): Promise<Session> {
   const path = withQuery(`${pathOf(host)}/commands`, { queue_version: known?.queue_version });
-  try {
-    return withEntries(await request('POST', path, { id: newId(), ...command }), known);
-  } catch (error) {
-    if ((error as ApiError).status !== 400) throw error;
-    if (['sleep', 'arrange'].includes(command.action)) throw new Explained(t('together.older_node'));
-    // An older node takes a shuffled queue only without its former order.
-    if (command.action !== 'load' || !command.unshuffled) throw error;
-    return sendCommand(host, { ...command, unshuffled: undefined }, known);
-  }
+  return withEntries(await request('POST', path, { id: newId(), ...command }), known);
 }
 
 export const lookUpSongs = async (songs: string[]): Promise<Song[]> =>

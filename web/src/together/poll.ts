@@ -9,7 +9,6 @@ const followingWaitS = 8;
 const overdueMs = 15_000;
 const backOffMs = 500;
 const backOffMaxMs = 15_000;
-const olderNodeMs = 300_000;
 /** Bounds the request rate while a volume slider moves, or if a node does not wait. */
 const restartMs = 150;
 const unchangedMs = 1_000;
@@ -56,11 +55,7 @@ export class Poll {
       if (typeof reply === 'number') {
         version = null;
         this.on.failed((failures += 1), reply);
-        const older = reply === 404 && !this.#last;
-        if (older) this.#notBefore = askedAt + olderNodeMs;
-        await sleep(
-          older ? olderNodeMs : Math.min(backOffMaxMs, backOffMs * 2 ** failures) * (0.5 + Math.random() / 2),
-        );
+        await sleep(Math.min(backOffMaxMs, backOffMs * 2 ** failures) * (0.5 + Math.random() / 2));
         continue;
       }
       failures = 0;

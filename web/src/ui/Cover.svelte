@@ -13,7 +13,7 @@
     version?: string | null;
     /** Their picture, if they have one, is shown instead. */
     artist?: Artist;
-    /** Its collage is shown instead, unless the node is offline or too old. */
+    /** Its collage is shown instead, unless it fails to load. */
     playlist?: PlaylistInfo;
     /** The URL, for a width in pixels, of a picture that is shown instead unless it fails to load. */
     picture?: (pixels: number) => string;

@@ -1,15 +1,9 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
   The A to Z of an alphabetical list. The chosen letter is `start` in the address, and the server begins the list there. -->
 <script lang="ts">
-  import { untrack } from 'svelte';
-  import type { ApiError } from '../api/client';
   import { t } from '../i18n/index.svelte';
   import { connection } from '../library/connection.svelte';
   import { current, go } from '../router.svelte';
-  import { toast } from './toasts.svelte';
-
-  /** `error` is that of the list's first page. */
-  let { error }: { error: ApiError | null } = $props();
 
   const letters = ['', ...'ABCDEFGHIJKLMNOPQRSTUVWXYZ'];
   const start = $derived(current().query.get('start') ?? '');
@@ -21,14 +15,6 @@
     scrollTo(0, 0);
     go(`${current().path}?${new URLSearchParams(query)}`, { replace: true });
   }
-  // An older node, to which the worker may have failed over, refuses `start`.
-  $effect(() => {
-    if (!start || error?.status !== 400) return;
-    untrack(() => {
-      toast(t('letters.unsupported'));
-      jump('');
-    });
-  });
   $effect(() => {
     const chosen = strip?.children[letters.indexOf(start)] as HTMLElement | undefined;
     if (chosen) strip!.scrollLeft = chosen.offsetLeft - (strip!.clientWidth - chosen.offsetWidth) / 2;

@@ -16,7 +16,7 @@
     error?: ApiError | null;
     empty?: boolean;
     partial?: boolean;
-    /** Why; older nodes do not say. */
+    /** Why a search is partial. */
     reason?: SearchResults['partial_reason'];
     retry?: () => void;
     /** What to show while the first answer is awaited. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Has the node apply the folder rules (covers, lyrics, CUE sheets, compilations, encodings) before anything is uploaded.
-import { ApiError, request } from '../api/client';
+import { request } from '../api/client';
 import type { ServerMessage } from '../api/types';
 import { fullPath, type Located } from './files';
 import { isAlbumSubfolder, isNumberedFolder, isPicture, isSidecarText, lossOf } from './names';
@@ -155,14 +155,7 @@ export async function planFolder({ audio, sidecars }: Folder, options: PlanOptio
         : [[0, size]];
     return { file: one.file, path: fullPath(one), ranges };
   });
-  try {
-    await inspect(files.filter(({ file }) => !isPicture(file.name)));
-  } catch (error) {
-    // A node of the previous release has no folder rules.
-    if (error instanceof ApiError && error.status === 404)
-      return { songs: audio.map((_, file) => ({ file, query: '' })), used: [], warnings: [] };
-    throw error;
-  }
+  await inspect(files.filter(({ file }) => !isPicture(file.name)));
   return request<Plan>('POST', '/uploads/plan', {
     files: files.map(({ path, file, facts }) => ({ path, size: file.size, facts })),
     ...options,

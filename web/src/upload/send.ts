@@ -46,20 +46,19 @@ export async function sentBefore(file: File, query: URLSearchParams, signal: Abo
 export const send = (node: string, body: Blob, query: URLSearchParams, signal: AbortSignal, onprogress: (bytes: number) => void) =>
   post<Sent>(`${node}/api/v1/${isPlanned(query) ? 'uploads/songs' : 'songs'}?${query}`, body, signal, onprogress, query.has('artist_picture_bytes') ? 'PUT' : 'POST');
 
-/** A node of the previous release would take a cover in front of the audio for part of it; it lacks the other route. */
+/** Only the route for planned songs takes these parameters. */
 const isPlanned = (query: URLSearchParams) => ['cover_bytes', 'lyrics_bytes', 'image', 'match'].some((name) => query.has(name));
 
-export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void, method = 'POST', prefer = true): Promise<T> {
+export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void, method = 'POST'): Promise<T> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const request = new XMLHttpRequest();
     request.open(method, url);
     request.setRequestHeader('Authorization', `Bearer ${access.token}`);
     request.setRequestHeader('Content-Type', 'application/octet-stream');
-    if (prefer) request.setRequestHeader('Prefer', 'respond-async');
+    request.setRequestHeader('Prefer', 'respond-async');
     request.responseType = 'json';
-    let sent = 0;
-    request.upload.onprogress = (event) => onprogress((sent = event.loaded));
+    request.upload.onprogress = (event) => onprogress(event.loaded);
     request.onload = () => {
       const answer = request.response as T | Problem | null;
       const replicated = request.getResponseHeader('Kadenza-Replicated') !== 'false';
@@ -69,11 +68,7 @@ export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress
       else if (request.status === 200 || request.status === 201) resolve({ ...answer, replicated } as T);
       else reject(new Refused((answer as Problem | null) ?? {}, request.status));
     };
-    request.onerror = () => {
-      // The CORS policy of older releases refuses the header Prefer.
-      if (prefer && sent === 0 && !url.startsWith(`${location.origin}/`)) resolve(post(url, body, signal, onprogress, method, false));
-      else reject(new ApiError('unreachable', 0, ''));
-    };
+    request.onerror = () => reject(new ApiError('unreachable', 0, ''));
     request.onabort = () => reject(new DOMException('cancelled', 'AbortError'));
     signal.addEventListener('abort', () => request.abort(), { once: true });
     request.send(body);

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { hasRoute } from '../api/older_nodes';
 import { whileAlive } from './liveness';
 import type { NodeBook } from './node_book';
 
@@ -37,7 +36,7 @@ export interface Answered {
   abort: () => void;
 }
 
-type Check = (response: Response) => boolean | Promise<boolean>;
+type Check = (response: Response) => boolean;
 
 /** The node lives but cannot serve this: another may. */
 const worthAnother = (status: number) => status === 502 || status === 503 || status === 504;
@@ -83,17 +82,6 @@ async function askWhileAlive(book: NodeBook, fetcher: Fetch, node: string, ask: 
     throw error;
   });
 }
-
-/** The CORS policy of older releases refuses the header Prefer, so another node is asked again without it. */
-export const withoutRefusedPrefer = (fetcher: Fetch, ownOrigin: string): Fetch => (url, init) =>
-  fetcher(url, init).catch(async (error: unknown) => {
-    const { Prefer: prefer, ...headers } = (init.headers ?? {}) as Record<string, string>;
-    if (!prefer || !(error instanceof TypeError) || new URL(url).origin === ownOrigin) throw error;
-    // If a read with the header passes, the header was not the cause, and the node may have done the write.
-    const read = { ...init, method: 'GET', body: undefined };
-    if (await fetcher(url.replace(/\/api\/v1\/.*/, '/api/v1/session'), read).catch(() => null)) throw error;
-    return fetcher(url, { ...init, headers });
-  });
 
 const isReachable = (fetcher: Fetch, node: string, { headers, signal }: Ask) =>
   askOne(fetcher, node, { path: '/api/v1/session', method: 'GET', headers, signal }, firstAnswerMs).then(
@@ -142,12 +130,12 @@ export async function askWaiting(book: NodeBook, fetcher: Fetch, ask: Ask): Prom
     const [node] = book.order();
     const answered = await askOne(fetcher, node, ask, waitMs + firstAnswerMs).catch(() => undefined);
     if (ask.signal?.aborted) return answered;
-    if (answered && !needsAnother(answered.response) && (await hasRoute(answered.response))) return answered;
+    if (answered && !needsAnother(answered.response)) return answered;
     answered?.abort();
     book.failed(node);
   }
   query.set('wait', '0');
-  return askNodes(book, fetcher, { ...ask, path: `${path}?${query}` }, hasRoute);
+  return askNodes(book, fetcher, { ...ask, path: `${path}?${query}` });
 }
 
 /**
@@ -158,7 +146,7 @@ async function secondOpinion(fetcher: Fetch, nodes: string[], ask: Ask, good: Ch
   let found = false;
   const opinions = nodes.map(async (node) => {
     const answered = await askOne(fetcher, node, ask, secondOpinionMs);
-    if (answered.response.ok && (await good(answered.response)) && !found) {
+    if (answered.response.ok && good(answered.response) && !found) {
       found = true;
       return answered;
     }
@@ -199,7 +187,7 @@ async function askInTurn(
       }
       if (isProxyError(answered.response)) book.failed(node);
       else book.succeeded(node, performance.now() - asked);
-      if ((ask.once || !needsAnother(answered.response)) && (await good(answered.response))) {
+      if ((ask.once || !needsAnother(answered.response)) && good(answered.response)) {
         second?.abort();
         return answered;
       }

@@ -2,11 +2,10 @@
 /// <reference lib="webworker" />
 // The middleware of the browser: pages ask their own origin, and this worker finds a node that answers. It also keeps
 // the page itself, and the songs kept by the listener, for the time when no node can be reached.
-import { hasRoute } from '../api/older_nodes';
 import type { Network } from '../api/types';
 import { setSetting, setting } from '../storage/database';
 import { keptAudio, keptCover, keptDetails } from '../storage/kept';
-import { askNodes, askWaiting, withoutRefusedPrefer, type Ask } from './forward';
+import { askNodes, askWaiting, type Ask, type Fetch } from './forward';
 import type { FromWorker, ToWorker } from './messages';
 import { addressesIn, NodeBook } from './node_book';
 import { answerFrom } from './range';
@@ -22,7 +21,7 @@ const learnEveryMs = 30_000;
 /** "" or the path prefix of a reverse proxy. */
 const basePath = worker.location.pathname.replace(/\/[^/]*$/, '');
 const book = new NodeBook(worker.location.origin + basePath);
-const fetcher = withoutRefusedPrefer((url, init) => fetch(url, init), worker.location.origin);
+const fetcher: Fetch = (url, init) => fetch(url, init);
 
 /** What is remembered from before this worker was started; browsers stop workers whenever they like. */
 let token = '';
@@ -168,7 +167,7 @@ async function cover(request: Request, id: string): Promise<Response> {
 
 async function api(request: Request): Promise<Response> {
   const ask = await askOf(request);
-  const answered = await askNodes(book, fetcher, ask, sessionPaths.test(ask.path) ? hasRoute : undefined);
+  const answered = await askNodes(book, fetcher, ask);
   if (!answered) return Response.error();
   if (ask.path === '/api/v1/network' && answered.response.ok) void answered.response.clone().json().then(take);
   return answered.response;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Layout and shortcuts of the player on a small phone, upright and sideways, and on a laptop.
-import type { Browser, Locator, Page, Route } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
 import type { Playlist } from '../../src/api/personal';
@@ -228,21 +228,6 @@ it('jumps to a letter', async () => {
   }
   await button(large, 'From the beginning').click();
   await expect.poll(() => titles(large)).toHaveLength(4);
-});
-
-it('shows a list from the top when an older node refuses the letter', async () => {
-  const refuse = (route: Route) => route.fulfill({ status: 400, json: { code: 'invalid_argument' } });
-  await large.route(/api\/v1\/.*start=/, refuse);
-  for (const [path, shown, count] of [
-    ['artists?', 'main .name', 3],
-    ['albums?order=title&', 'article .title', 3],
-    ['songs?', '.row button.title', 4],
-  ] as const) {
-    await large.goto(`${node.url}/${path}start=M`);
-    await expect.poll(() => large.locator(shown).count()).toBe(count);
-    expect(await button(large, 'From the beginning').getAttribute('aria-pressed')).toBe('true');
-  }
-  await large.unroute(/api\/v1\/.*start=/, refuse);
 });
 
 it('lists playlists in the sidebar, and warns before adding a duplicate', async () => {

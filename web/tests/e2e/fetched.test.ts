@@ -156,7 +156,7 @@ it('hides lyrics for one listener, and lets an admin remove them for everyone', 
   await button(admin, 'First line').waitFor();
 });
 
-it('offers to try again while lyrics are unavailable, and shows no error on an older node', async () => {
+it('offers to try again while lyrics are unavailable, and shows no error if the request fails', async () => {
   const page = await open({ ...phone, serviceWorkers: 'block' });
   // The node would pause its requests to a service that refuses, so the outage is staged in the browser.
   const unavailable = { state: 'unavailable', synced: false, lines: [], source: null };
@@ -167,7 +167,7 @@ it('offers to try again while lyrics are unavailable, and shows no error on an o
   await button(page, 'Try again').click();
   await page.getByText('Better late').waitFor();
 
-  await page.route(/fetched-/, (route) => route.fulfill({ status: 404, json: { code: 'not_found' } }));
+  await page.route(/fetched-/, (route) => route.fulfill({ status: 500, json: { code: 'internal' } }));
   await showLyrics(page, 'Late');
   await page.getByText('No lyrics for this song.').waitFor();
   expect(await page.getByRole('alert').count()).toBe(0);

@@ -465,18 +465,6 @@ it('pauses from a second tab while the node is frozen, and confirms nothing else
   await sounds(laptop.page, 'One');
 });
 
-it('drops the sleep timer of a remote control that an older node refuses', async () => {
-  const remote = await openRemote();
-  await remote.page.evaluate(() => {
-    const { fetch } = window;
-    window.fetch = async (url, init) =>
-      `${init?.body}`.includes('"sleep"') ? Response.json({}, { status: 400 }) : fetch(url, init);
-  });
-  await remote.setSleep('End of song');
-  await remote.page.getByText('needs a newer Kadenza').waitFor();
-  await remote.button('Sleep timer', remote.dock).waitFor();
-});
-
 it('keeps what the listener chooses while the queue is on its way into the session', async () => {
   await download();
   await node.whileFrozen(async () => {

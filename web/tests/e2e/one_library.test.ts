@@ -174,15 +174,3 @@ it('removes one named version, and leaves the other', async () => {
     { id: theirs.album_id, song_count: 3 },
   ]);
 });
-
-it('does without the routes that an older node lacks', async () => {
-  await page.route(/v1\/(people|me\/(mixes|profile|shuffle))/, (route) =>
-    route.fulfill({ status: 404, json: { code: 'not_found' } }),
-  );
-  await page.goto(node.url);
-  await page.getByText('Added by bo', { exact: true }).first().waitFor();
-  await region('Your daily mixes').waitFor({ state: 'detached' });
-  await page.goto(`${node.url}/songs`);
-  await button('Shuffle all').click();
-  await button('Pause').click();
-});

@@ -285,14 +285,3 @@ it('restores replaced audio as an alternate, and chooses between the two files',
   await button(dialog, 'Use this file').waitFor();
   await inspect(page, 'alternates');
 });
-
-it('lists the findings of an older node, which lacks the routes', async () => {
-  const { context, page: old } = await visitor(browser, { serviceWorkers: 'block' });
-  const findings = [{ check: 'clock', severity: 'error', detail: 'The clock is wrong.' }];
-  await old.route(/v1\/(safety|problems)$/, (route) => route.fulfill({ status: 404, json: { code: 'not_found' } }));
-  await old.route('**/api/v1/doctor', (route) => route.fulfill({ json: { findings } }));
-  await signIn(old, own, '/admin', false);
-  await old.getByText('runs an older release').waitFor();
-  expect(await old.getByRole('list', { name: 'Problems' }).innerText()).toMatch(/Clock\s+Error\s+The clock is wrong/);
-  await context.close();
-});

@@ -76,12 +76,12 @@ it('offers the lyrics of hidden music separately', async () => {
   await expect.poll(titles).toEqual(['Snow']);
 });
 
-it('shows the names if the node is too old to search lyrics', async () => {
-  const { page: older, context } = await visitor(browser, { ...phone, serviceWorkers: 'block' });
-  await older.route(/in=lyrics/, (route) => route.fulfill({ status: 400, json: { code: 'invalid_argument' } }));
-  await signIn(older, node, '/search?q=nobody+on+the+pier', false);
-  await older.getByText('No results for').waitFor();
-  await older.fill('#search', 'the ferry');
-  await expect.poll(() => older.locator('main ol .title').allInnerTexts()).toEqual(['The Ferry']);
+it('shows the names if the search in lyrics fails', async () => {
+  const { page: failing, context } = await visitor(browser, { ...phone, serviceWorkers: 'block' });
+  await failing.route(/in=lyrics/, (route) => route.fulfill({ status: 500, json: { code: 'internal' } }));
+  await signIn(failing, node, '/search?q=nobody+on+the+pier', false);
+  await failing.getByText('No results for').waitFor();
+  await failing.fill('#search', 'the ferry');
+  await expect.poll(() => failing.locator('main ol .title').allInnerTexts()).toEqual(['The Ferry']);
   await context.close();
 });

@@ -59,8 +59,8 @@ describe('Shuffle all', () => {
     }
     expect(all).toEqual(numbered(count));
   });
-  it('reads the list of songs from an older node', async () => {
-    serve({ '/songs': numbered(2) });
+  it('reads the list of songs if the draw is empty', async () => {
+    serve({ '/me/shuffle': [], '/songs': numbered(2) });
     expect((await nextPage(rest, [])).items).toHaveLength(2);
   });
 });

@@ -50,7 +50,6 @@ it('makes no further request once it is aborted', async () => {
 });
 
 it.each([
-  ['an older node', async () => new Response('{}', { status: 404 })],
   ['a server error', async () => new Response('', { status: 500 })],
   ['a page that is not JSON', async () => new Response('<html>')],
   ['a lost connection', () => Promise.reject(new TypeError('failed'))],

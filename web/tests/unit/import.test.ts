@@ -19,7 +19,7 @@ async function previewed(content: string): Promise<Buffer> {
   return Buffer.from(await sent.arrayBuffer());
 }
 
-it('compresses the file of a preview, which an older node would otherwise import', async () => {
+it('compresses the file of a preview', async () => {
   expect(gunzipSync(await previewed('{}')).toString()).toBe('{}');
 });
 

@@ -44,7 +44,6 @@ it.each(['en', 'es'] as const)('tells a listener of no command or node in %s', a
     'node_catching_up',
     'node_not_caught_up',
     'directories_loading',
-    'smart_playlists_need_upgrade',
     'import_database_needs_command',
     'export_too_new',
   ];

@@ -125,7 +125,6 @@ describe('the banner', () => {
 
   it.each([
     [503, 1],
-    [404, 0],
     [403, 0],
   ])('after status %i has %i problems', async (status, count) => {
     setAlerts([problem, { ...problem, alert: false }]);

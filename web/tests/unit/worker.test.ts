@@ -2,8 +2,7 @@
 // The browser's middleware: which node is asked, and how a song survives its node.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { hasRoute } from '../../src/api/older_nodes';
-import { askNodes, askWaiting, withoutRefusedPrefer, type Ask, type Fetch } from '../../src/worker/forward';
+import { askNodes, askWaiting, type Ask, type Fetch } from '../../src/worker/forward';
 import { addressesIn, NodeBook } from '../../src/worker/node_book';
 import { answerFrom, parseContentRange, parseRange } from '../../src/worker/range';
 import { relay } from '../../src/worker/relay';
@@ -101,18 +100,6 @@ describe('a song whose nodes are offline', () => {
   it('plays from another node if the first is the one that is cut off', async () => {
     const { fetcher } = network({ [own]: offline, [third]: node() });
     expect(await bytesOf((await relay(bookOf(second, third), fetcher, media))!)).toEqual(whole);
-  });
-});
-
-describe('a change', () => {
-  it('reaches an older node, whose CORS policy refuses Prefer', async () => {
-    const older: Fetch = async (_, init) => {
-      if ('Prefer' in init.headers!) throw new TypeError('preflight failed');
-      return new Response(null, { status: 204 });
-    };
-    const send = (to: string) => withoutRefusedPrefer(older, own)(`${to}/api/v1/me/queue`, { headers: { Prefer: 'respond-async' } });
-    expect((await send(second)).status).toBe(204);
-    await expect(send(own)).rejects.toThrow();
   });
 });
 
@@ -389,17 +376,6 @@ it('tells the nodes that it knew before the browser stopped it', async () => {
   const source = { postMessage: vi.fn() };
   await new Promise((waitUntil) => listeners.message({ data: { type: 'nodes' }, source, waitUntil }));
   expect(source.postMessage).toHaveBeenCalledWith({ type: 'nodes', urls: [own, second] });
-});
-
-it.each([
-  ['There is nothing at this URL.', second],
-  ['There is nothing at this address.', second],
-  ['This session is not open.', own],
-])('leaves a node for its 404 only if it lacks the route: %s', async (detail, node) => {
-  const fetcher: Fetch = async (url) => Response.json({ detail }, { status: url.startsWith(`${own}/api/v1/songs`) ? 404 : 200 });
-  for (const once of [false, true])
-    expect((await askNodes(bookOf(second), fetcher, { ...ask, once }, hasRoute))!.node).toBe(node);
-  expect((await askWaiting(bookOf(second), fetcher, { ...ask, path: `${ask.path}?wait=20` }))!.node).toBe(node);
 });
 
 describe('a long poll', () => {

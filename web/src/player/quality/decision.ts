@@ -64,7 +64,7 @@ export interface Stall {
 /** The link's new rate if the song should continue in a lower quality, or else null. */
 export function linkAfter({ songKbps, limit, rateKbps, nodeWaits }: Stall): number | null {
   if (rateKbps === null || rateKbps >= (limit ?? songKbps) || nodeWaits) return null;
-  // If one transcode has not helped, an older node is probably waiting too.
+  // If one transcode has not helped, a node that does not say is probably waiting too.
   if (nodeWaits === null && limit !== null) return null;
   return (limitFor(songKbps, rateKbps) ?? Infinity) < (limit ?? Infinity) ? rateKbps : null;
 }
