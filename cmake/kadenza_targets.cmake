@@ -20,8 +20,7 @@ endfunction()
 
 # kadenza_test(NAME [SOURCES ...] [THREADED ...] LINK ... [SANITIZED])
 # One GoogleTest executable, run by CTest as one test. THREADED: the files that test what several threads do; the thread
-# sanitizer's build has these alone. SANITIZED: CI runs it under the address and undefined-behaviour sanitizers,
-# and not on the release build unless stage_unit in ./test names it.
+# sanitizer's build has these alone. SANITIZED: ./test sanitize runs it under the address and undefined-behaviour sanitizers.
 function(kadenza_test name)
   cmake_parse_arguments(ARG "SANITIZED" "" "SOURCES;THREADED;LINK" ${ARGN})
   set(label unit)
@@ -39,8 +38,6 @@ function(kadenza_test name)
   if(ARG_SANITIZED)
     add_dependencies(kadenza_sanitized_tests ${name})
     list(APPEND label sanitized)
-  else()
-    add_dependencies(kadenza_unsanitized_tests ${name})
   endif()
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
   set_tests_properties(${name} PROPERTIES TIMEOUT 1800 LABELS "${label}")

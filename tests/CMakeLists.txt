@@ -2,10 +2,8 @@ kadenza_tier(test "${KADENZA_TEST_FLAGS}" <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(kadenza_tier_test PRIVATE GTest::gtest GTest::gmock)
 
 add_custom_target(kadenza_unit_tests)
-# What CI builds with the address and undefined-behaviour sanitizers.
+# What ./test sanitize builds.
 add_custom_target(kadenza_sanitized_tests)
-# The others, which CI builds without them.
-add_custom_target(kadenza_unsanitized_tests)
 # What the thread sanitizer builds.
 add_custom_target(kadenza_thread_tests)
 

@@ -17,12 +17,13 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    container:
+    container: &container
       image: mambaorg/micromamba:debian12
       # The tests make network namespaces and mount small disks.
       options: --user root --privileged --init --shm-size 2g
     steps:
-      - name: Install git, so that the checkout is a repository
+      - &install-git
+        name: Install git, so that the checkout is a repository
         run: |
           apt-get update
           apt-get install --yes --no-install-recommends ca-certificates git
@@ -31,33 +32,38 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0  # without the last release, clang-tidy checks every unit
-      - name: Install GCC, CMake and Node.js
+      - &install-tools
+        name: Install GCC, CMake and Node.js
         run: |
           scripts/toolchain /opt/tools
           echo /opt/tools/bin >>"$GITHUB_PATH"
       - run: .ci/run
 
+  sanitize:
+    runs-on: ubuntu-24.04
+    container: *container
+    steps:
+      - *install-git
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - *install-tools
+      - run: ./test sanitize warnings
+
   package:
     if: github.ref_type == 'tag'
-    needs: test
+    needs: [test, sanitize]
     runs-on: ubuntu-24.04
     container:
       image: mambaorg/micromamba:debian12
       # The packages are built and tried in Debian roots of their own.
       options: --user root --privileged --init
     steps:
-      - name: Install git, so that the checkout is a repository
-        run: |
-          apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates git
-          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - *install-git
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Install GCC, CMake and Node.js
-        run: |
-          scripts/toolchain /opt/tools
-          echo /opt/tools/bin >>"$GITHUB_PATH"
+      - *install-tools
       - run: scripts/release
       - uses: actions/upload-artifact@v6
         with:
