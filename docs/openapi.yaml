@@ -240,7 +240,7 @@ paths:
       summary: Search as you type
       parameters:
         - { name: q, in: query, required: true, description: "Words, at most 256 bytes of UTF-8. The last one counts as a prefix.", schema: { type: string } }
-        - { name: in, in: query, description: "`lyrics` finds only songs, at most 50 and without a cursor, each with its `line`. Nodes up to 0.8.0 refuse this parameter.", schema: { type: string, enum: [names, lyrics], default: names } }
+        - { name: in, in: query, description: "`lyrics` finds only songs, at most 50 and without a cursor, each with its `line`.", schema: { type: string, enum: [names, lyrics], default: names } }
         - { name: limit, in: query, description: "Of songs, albums and artists each, unless given apart.", schema: { type: integer, minimum: 1, maximum: 500 } }
         - { name: songs, in: query, schema: { type: integer, minimum: 0, maximum: 500, default: 20 } }
         - { name: albums, in: query, schema: { type: integer, minimum: 0, maximum: 500, default: 10 } }
@@ -331,7 +331,7 @@ paths:
   /api/v1/artists/{id}/fetched-info:
     get:
       summary: An artist's biography and picture from Wikipedia and Wikimedia Commons
-      description: Starts a lookup if no result is stored, and waits up to 4 seconds for it. Older nodes answer 404.
+      description: Starts a lookup if no result is stored, and waits up to 4 seconds for it.
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { name: lang, in: query, description: The language of the biography; the default is that of Accept-Language. The node remembers it for the listener's Subsonic apps., schema: { type: string, enum: [en, es] } }
@@ -788,7 +788,7 @@ paths:
   /api/v1/songs/{id}/fetched-lyrics:
     get:
       summary: Lyrics from LRCLIB for a song that has none
-      description: Starts a lookup if no result is stored, and waits up to 4 seconds for it. Share links have no such route. Older nodes answer 404.
+      description: Starts a lookup if no result is stored, and waits up to 4 seconds for it. Share links have no such route.
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
       responses:
@@ -1823,7 +1823,7 @@ paths:
   /api/v1/scrobbling/{service}:
     put:
       summary: Connect a service
-      description: "The node checks the token with the service. 400 if the service refuses it or Last.fm access is not approved yet; 409 if the service is unreachable or not configured, if `url` differs, or while a member needs an upgrade."
+      description: "The node checks the token with the service. 400 if the service refuses it or Last.fm access is not approved yet; 409 if the service is unreachable or not configured, or if `url` differs."
       parameters:
         - { name: service, in: path, required: true, schema: { enum: [listenbrainz, lastfm] } }
       requestBody:
@@ -2138,7 +2138,7 @@ components:
             - { type: object, required: [state], properties: { state: { enum: [at_risk, attention, unprotected, waiting, copying, safe] } } }
         findings: { type: array, items: { $ref: "#/components/schemas/Finding" } }
         nodes: { type: array, items: { $ref: "#/components/schemas/NodeCard" } }
-        songs_in_one_zone: { type: integer, description: "Songs whose copies are all in one zone, although a node in another, or of an older release, stores songs. It includes those that an offline node may have." }
+        songs_in_one_zone: { type: integer, description: "Songs whose copies are all in one zone, although a node in another stores songs. It includes those that an offline node may have." }
         folders: { type: array, description: Those of every node., items: { $ref: "#/components/schemas/FolderCard" } }
     NodeCard:
       type: object
@@ -2155,11 +2155,11 @@ components:
         used_bytes: { type: integer, description: Of the songs that it stores. Absent if it has not said so since this node started. }
         free_bytes: { type: integer, description: For more songs. Only while it is online. }
         capacity_bytes: { type: integer }
-        zone: { type: string, description: "Equal for the nodes of one place: its --zone, a public address, or the name of its first node. Absent for releases up to 0.8.0." }
+        zone: { type: string, description: "Equal for the nodes of one place: its --zone, a public address, or the name of its first node. Absent until the node has published it." }
         often_off: { type: boolean, description: It has exceeded the grace period three times in 21 days. }
     FolderCard:
       type: object
-      description: The fields from `updated` on are absent if the folder's node has published no summary, as releases up to 0.6.0 do.
+      description: The fields from `updated` on are absent if the folder's node has published no summary yet.
       required: [id, path, node, owner, local, online]
       properties:
         id: { type: string }
@@ -3252,7 +3252,7 @@ components:
         unmatched_count: { type: integer, minimum: 0 }
         ambiguous_count: { type: integer, minimum: 0 }
         unknown_codes: { type: array, description: "Those of `accept` and `refuse` that no candidate has.", items: { type: string } }
-        skipped: { type: array, description: "Parts that a limit, a rule or the feature level refused.", items: { type: object, required: [name, reason], properties: { name: { type: string }, name_id: { type: string }, reason: { type: string }, detail: { type: string }, message_id: { type: string }, message_args: { type: array, items: {} } } } }
+        skipped: { type: array, description: "Parts that a limit or a rule refused.", items: { type: object, required: [name, reason], properties: { name: { type: string }, name_id: { type: string }, reason: { type: string }, detail: { type: string }, message_id: { type: string }, message_args: { type: array, items: {} } } } }
         hash_wanted: { type: array, description: "Only in a dry run, and not limited. Positions of the songs whose file hash could decide their match.", items: { type: integer, minimum: 0 } }
     RadioStation:
       type: object
