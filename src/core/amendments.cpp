@@ -116,7 +116,7 @@ std::optional<Removal> Removal::of(const Song& song) {
   if (amendment == nullptr) return std::nullopt;
   auto removal = parse_removal(*amendment);
   const auto& origin = song.overlay->origin;
-  // Below feature level 3 a removal says nothing of the audio, except that it was there by then.
+  // A removal without an origin says nothing of the audio, except that it was there by then.
   const bool matches = amendment->origin.known()
                            ? amendment->origin.audio == origin.audio
                            : amendment->stamp >= std::max(origin.first_stored, song.stamp);

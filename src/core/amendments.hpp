@@ -27,7 +27,7 @@ struct TrackPosition {
   friend auto operator<=>(const TrackPosition&, const TrackPosition&) = default;
 };
 
-/// Tells apart recordings with the same names and position. All zero: unknown, as before feature level 3.
+/// Tells apart recordings with the same names and position. All zero: unknown, as in the oldest rows.
 struct Origin {
   std::uint64_t first_stored = 0;  ///< milliseconds; a replacement keeps it
   std::uint64_t release = 0;       ///< hash of year, MusicBrainz release and listed artist
@@ -71,8 +71,8 @@ inline constexpr std::string_view kPreviousAudioField =
     "previous_audio";  ///< "DIGEST SIZE [STAMP]" before a replacement
 
 /// The value of kRemovedField. A removal that names a file applies neither to other files nor to later
-/// versions of the record. A removal written below feature level 8 has only a date, and hides any audio of
-/// its recording.
+/// versions of the record. A removal from before 0.6.0 has only a date, and hides any audio of its
+/// recording.
 struct Removal {
   WallTime date{};
   std::optional<Digest> file = {};

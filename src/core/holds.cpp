@@ -123,11 +123,6 @@ std::optional<SongRecord> hold_for_displaced(SongRecord displaced, const Song& w
   return SongRecord{.song = as_stored(*of_folder), .chunks = std::move(displaced.chunks)};
 }
 
-bool retains_audio(const Song& loser, const Song& winner) {
-  if (winner.source && have_same_audio(loser, winner)) return false;
-  return loser.audio != winner.audio && (winner.generation > 0 || winner.stamp > 0);
-}
-
 SongRecord as_replaced_audio(SongRecord record) {
   return {.song = hold_row(kReplacedAudioTitle, record.song), .chunks = std::move(record.chunks)};
 }

@@ -27,7 +27,7 @@ struct Hold {
   SongId song;
   std::string folder = {};  ///< the id of the library folder that holds the file; empty if the song does
 
-  /// None for songs, covers and lyrics. Replaced audio from below feature level 8 is a released hold.
+  /// None for songs, covers and lyrics. Replaced audio from before 0.6.0 is a released hold.
   static std::optional<Hold> of(const Song& row);
   SongId id(const Digest& file) const;
 };
@@ -44,9 +44,7 @@ Song folder_hold(const Hold& hold, const Digest& file, std::uint64_t size);
 std::optional<SongRecord> hold_for_displaced(SongRecord displaced, const Song& winner, bool stored,
                                              std::span<const Song> rows);
 
-/// Below feature level 8: whether older nodes retain the audio of `loser` for a revert, and the attachment
-/// that they derive for it.
-bool retains_audio(const Song& loser, const Song& winner);
+/// The attachment under which releases before 0.6.0 kept replaced audio for a revert.
 SongRecord as_replaced_audio(SongRecord record);
 
 /// The value of kReleasedField that releases this version of a hold.

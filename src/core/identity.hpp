@@ -27,7 +27,7 @@ AlbumId album_id(std::string_view album_artist, std::string_view album);
 std::string fold_apostrophes(std::string_view name);
 /// Replaces typographic hyphens and dashes with "-". Artists, but not albums, are also grouped by this form.
 std::string fold_hyphens(std::string_view name);
-/// The same ids without any folding, as feature level 1 has them. They still decide a row's shard.
+/// The same ids without any folding, as release 0.1.0 made them. They still decide a row's shard.
 ArtistId unfolded_artist_id(std::string_view name);
 AlbumId unfolded_album_id(std::string_view album_artist, std::string_view album);
 

@@ -13,7 +13,6 @@
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
 
-#include "core/features.hpp"
 #include "core/folded_names.hpp"
 #include "core/identity.hpp"
 #include "core/message_ids.hpp"
@@ -234,7 +233,7 @@ Result<Tags> checked_tags(Tags tags) {
   if (!is_tag_date(tags.original_date)) tags.original_date.clear();
   FitCredits fit;
   for (const auto& field : tag_fields()) {
-    if (field.level == kLibraryFolders) field.visit(tags, fit);
+    if (field.group == TagField::Group::kCredits) field.visit(tags, fit);
   }
 
   // A name of only invisible characters normalises to nothing and would name no song.

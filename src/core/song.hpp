@@ -27,7 +27,7 @@ enum class AudioFormat : std::uint8_t {
   kAlac = 6,
   kWav = 7,
   kAiff = 8,
-  // These need feature level 2.
+  // These make a song extended (formats::is_extended()).
   kWavPack = 9,
   kApe = 10,
   kWma = 11,
@@ -73,7 +73,7 @@ struct Tags {
   std::string musicbrainz_recording;
   bool compilation = false;
 
-  // These need feature level 2.
+  // TagField::Group::kExtended.
   std::vector<std::string> artists;  ///< each credited artist, main one first; empty if `artist` names one
   std::string title_sort, artist_sort, album_sort, album_artist_sort;
   std::string disc_subtitle;
@@ -82,7 +82,7 @@ struct Tags {
   /// Tell apart equal names, such as "track 3" or "2008". Part of the ids, not of the shown names.
   std::string title_qualifier, album_qualifier;
 
-  // Nodes below feature level 5 keep these without knowing them.
+  // TagField::Group::kCredits.
   std::vector<std::string> album_artists;  ///< each one, main one first; empty if `album_artist` names one
   std::string album_version;               ///< "mono", "2011 remaster"
   std::string original_date;               ///< of the first release: "1987", "1987-05" or "1987-05-03"
@@ -141,18 +141,18 @@ struct Song {
   WallTime first_stored{};      ///< stamped by the first holder, never by a client
   std::string unknown_fields;   ///< protobuf fields of a newer version, verbatim
 
-  // These need feature level 2.
-  std::string owner;                 ///< the first uploader; empty for songs stored before level 2
+  // Any of these makes a song extended (formats::is_extended()).
+  std::string owner;                 ///< the first uploader; empty for the oldest songs
   std::optional<Digest> lyrics;      ///< SHA-256 of the text
   std::optional<Digest> stream;      ///< SHA-256 of the audio packets: retagging a file leaves it unchanged
   std::uint32_t generation = 0;      ///< how often the audio was replaced
-  std::uint32_t parser_version = 0;  ///< 0 for songs stored before level 2
+  std::uint32_t parser_version = 0;  ///< 0 for the oldest songs, and for recovered files
   bool attachment = false;           ///< not a song: `audio` is a cover, lyrics or replaced audio
-  std::uint64_t stamp = 0;           ///< orders replacements of the record; needs feature level 3
+  std::uint64_t stamp = 0;           ///< orders replacements of the record
   std::optional<WallTime> removed;
   std::optional<Digest> artist_picture;  ///< SHA-256 of a picture of listed_artist_id(); only by amendment
-  std::optional<NodeId> source;  ///< the node that has the file in a library folder; needs feature level 5
-  bool missing = false;          ///< its file was deleted and no node has a copy; from an amendment
+  std::optional<NodeId> source;          ///< the node that has the file in a library folder
+  bool missing = false;                  ///< its file was deleted and no node has a copy; from an amendment
   SharedOverlay overlay;
 
   /// Whether it stays out of lists, search and lookups.
@@ -263,8 +263,8 @@ Result<Tags> checked_tags(Tags tags);
 
 inline constexpr std::size_t kTagTextBytesMax = 1024;  ///< longer tag texts are cut at a character boundary
 inline constexpr std::size_t kTagListMax = 16;         ///< values of a list, such as genres
-/// Of the fields of feature level 5 together. Older nodes refuse a song with over 2,048 bytes that they do
-/// not know.
+/// Of the fields of TagField::Group::kCredits together. With another limit, a stored song's file would read
+/// as retagged.
 inline constexpr std::size_t kCreditBytesMax = 1900;
 
 }  // namespace kadenza::core

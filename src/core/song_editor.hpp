@@ -66,14 +66,13 @@ class SongEditor {
   /// and spreads to the others; `by.receipt` says if the write quorum has not confirmed it. Nothing changes
   /// on these errors: kForbidden unless an admin or the owner of all the songs asks; kConflict for the names
   /// of another song, or for audio that is no longer stored; kUnavailable if a restore or revert lacks the
-  /// write quorum, unless the receipt of a restore accepts that; kNotFound; kInvalidArgument; and the error
-  /// of a feature level that is too low.
+  /// write quorum, unless the receipt of a restore accepts that; kNotFound; kInvalidArgument.
   virtual Task<Result<std::vector<Song>>> correct(Correction correction, Deadline deadline) = 0;
 
   /// Gives songs an earlier date added (core/date_added.hpp), and returns how many it changed or, in a
   /// `dry_run`, would change. Skips dates that are not earlier, unknown songs, and those that `by` may not
   /// correct. The changes are durable on this node, and the others fetch them. Takes any number of dates;
-  /// after an error some may be set. kConflict below feature level 7.
+  /// after an error some may be set.
   virtual Task<Result<std::size_t>> set_dates_added(std::vector<DateAdded> dates, Principal by, bool dry_run,
                                                     Deadline deadline) = 0;
 

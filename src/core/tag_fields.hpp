@@ -12,7 +12,6 @@
 #include <variant>
 #include <vector>
 
-#include "core/feature_level.hpp"
 #include "core/song.hpp"
 
 /// The table of the fields of Tags. It drives the tag reader, the codecs, the REST API, corrections, export,
@@ -26,6 +25,12 @@ struct TagField {
   enum class Type : std::uint8_t { kText, kList, kNumber, kReal, kFlag };
   using Member = std::variant<std::string Tags::*, std::vector<std::string> Tags::*, std::uint16_t Tags::*,
                               std::optional<double> ReplayGain::*, bool Tags::*>;
+  /// Stored data depends on a field's group, so never move one. New fields are kCredits.
+  enum class Group : std::uint8_t {
+    kPlain,     ///< a song with only these is not formats::is_extended(), which decides its row's version
+    kExtended,  ///< parser version 2 added them
+    kCredits,   ///< later versions did; they share kCreditBytesMax, and are written to cut CUE tracks
+  };
   using Traits = unsigned;
   static constexpr Traits kName = 1U;  ///< natural-language text, which may be in a legacy encoding
   static constexpr Traits kSingle =
@@ -37,14 +42,13 @@ struct TagField {
   static constexpr Traits kInherited = 64U;  ///< the tracks of a CUE image inherit it from the image
 
   constexpr TagField(std::string_view field_name, std::string_view name_in_rules, Member tags_member,
-                     int proto_number, FeatureLevel since, Traits field_traits = 0,
-                     std::string_view keys = {})
+                     int proto_number, Group field_group, Traits field_traits = 0, std::string_view keys = {})
       : name(field_name),
         rule_name(name_in_rules),
         member(tags_member),
         type(static_cast<Type>(tags_member.index())),
         number(proto_number),
-        level(since),
+        group(field_group),
         traits(field_traits),
         file_keys(keys) {}
 
@@ -53,8 +57,8 @@ struct TagField {
   std::string_view rule_name;
   Member member;
   Type type;
-  int number;          ///< in the protobuf message Song
-  FeatureLevel level;  ///< of the first release that knows it
+  int number;  ///< in the protobuf message Song
+  Group group;
   Traits traits;
   /// The names under which files have it, separated by '|', the Vorbis comment first. Empty if the tag reader
   /// has a rule of its own for it.

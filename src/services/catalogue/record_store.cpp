@@ -156,18 +156,6 @@ Result<bool> RecordStore::names_cover(core::Digest cover) const {
              cover);
 }
 
-Result<void> RecordStore::supersede(Transaction& transaction, core::SongId id, core::Digest loser,
-                                    core::Digest winner, core::WallTime now) {
-  auto& connection = transaction.connection();
-  KADENZA_TRY(const auto record, find(connection, id));
-  if (!record || record->song.audio != loser) return {};
-  Query(connection, "INSERT OR REPLACE INTO superseded VALUES (?1, ?2, ?3, ?4, ?5, 1)", id, loser,
-        record->song.cover, winner, milliseconds(now))
-      .run();
-  take_out(connection, record->song);
-  return {};
-}
-
 Result<std::vector<core::Digest>> RecordStore::remove(Transaction& transaction, core::SongId id,
                                                       core::Digest audio) {
   auto& connection = transaction.connection();

@@ -32,17 +32,13 @@ class RecordStore {
   core::Result<bool> names_audio(core::Digest audio) const;
   core::Result<bool> names_cover(core::Digest cover) const;
 
-  /// Takes the record out, if its audio is `loser`, which gave way to `winner`. The loser's blobs stay named
-  /// until release_superseded(), however long that takes: they may be the last copy of good audio.
-  core::Result<void> supersede(Transaction& transaction, core::SongId id, core::Digest loser,
-                               core::Digest winner, core::WallTime now);
-
   /// Takes the record out without a trace; returns the digests of the blobs that it named. kNotFound when
   /// there is none, or it has other audio.
   core::Result<std::vector<core::Digest>> remove(Transaction& transaction, core::SongId id,
                                                  core::Digest audio);
 
-  /// What is known of the superseded records: id, audio, cover, and as `first_stored` when they gave way.
+  /// The records that an earlier release has displaced without a hold: id, audio, cover, and as
+  /// `first_stored` when they gave way. Their blobs may be the last copy of good audio, so they stay named.
   core::Result<std::vector<core::Song>> superseded() const;
   /// Stops naming the blobs of the song's superseded record with this audio.
   core::Result<void> release_superseded(core::SongId id, core::Digest audio);

@@ -19,7 +19,8 @@ std::uint8_t shard_of(const core::Song& song);
 bool replaces(const core::Song& a, const core::Song& b);
 /// Which of two rows, or records, of one song everybody keeps: the later replacement, then the one stored
 /// first, the smaller audio hash when both were stored in the same millisecond. With the same audio too, an
-/// extended row wins over one that an old node stripped, and then the smaller comparison_key().
+/// extended row wins over one that was stored without its extensions, and then the smaller
+/// comparison_key().
 bool wins_over(const core::Song& a, const core::Song& b);
 /// The record that wins, with the amendments of both rows. Commutative, associative and idempotent.
 core::Song merged_row(const core::Song& a, const core::Song& b);

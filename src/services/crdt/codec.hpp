@@ -20,7 +20,7 @@ namespace kadenza::services::crdt {
 inline constexpr std::size_t kKeyBytesMax = 256;
 inline constexpr std::size_t kValueBytesMax = 16u << 10;
 /// Of an LwwMap, which holds the file list of a library folder: a path of 4,096 bytes with a song id, and the
-/// entry of a CUE image. Nodes of 0.5.0 accept only the two limits above (docs/design/decisions/folders.md).
+/// entry of a CUE image (docs/design/decisions/folders.md).
 inline constexpr std::size_t kFieldKeyBytesMax = 4096 + 128;
 inline constexpr std::size_t kFieldValueBytesMax = 512U << 10U;
 inline constexpr std::size_t kEntriesMax = 65'536;

@@ -111,8 +111,7 @@ Task<void> Folder::scrub() {
 
 /// Only the node that reads the folder may change its list, and an offline folder's scans do not check that.
 Task<Result<void>> Folder::review_once() {
-  if (!context_.referenced_songs.has_holds() || state_.restoring)
-    co_return core::fail(core::Errc::kUnavailable);
+  if (state_.restoring) co_return core::fail(core::Errc::kUnavailable);
   KADENZA_CO_TRY_VOID(co_await context_.check_caught_up());
   KADENZA_CO_TRY(const auto folders,
                  co_await file_lists::listed_folders(context_.documents, context_.deadline()));
@@ -206,11 +205,6 @@ Task<void> Folder::run() {
 
 Task<void> Folder::hold_files() {
   const auto now = context_.clock.now();
-  if (!context_.referenced_songs.has_holds()) {
-    state_.unheld.clear();
-    holds_due_ = now + kOfflineDelay;
-    co_return;
-  }
   bool complete = true;
   if (state_.restoring) holds_due_ = now + kOfflineDelay;  // most files may be absent
   if (now >= holds_due_) {
@@ -231,7 +225,6 @@ Task<void> Folder::hold_files() {
 }
 
 Task<Result<ScanOutcome>> Folder::scan_as_owner(ScanRequest request) {
-  KADENZA_CO_TRY_VOID(context_.referenced_songs.check_level());
   // The host's operator has added the folder, so its backup does not depend on an account.
   const std::string& key = state_.settings.owner;
   const auto account = folder_owner(context_, key);
@@ -277,7 +270,7 @@ Task<void> Folder::scan_once() {
   if (std::exchange(progress_.completed, ticket) != ticket) progress_.completed_counts = state_.counts;
   periodic_ = std::min(everything ? core::Instant::max() : periodic_, now + scan_period());
   if (!outcome || outcome->failed) {
-    backoff_ = context_.referenced_songs.check_level() ? kScanRetry.next(backoff_) : kOfflineDelay;
+    backoff_ = kScanRetry.next(backoff_);
     periodic_ = std::min(periodic_, now + backoff_);
   } else if (everything) {
     backoff_ = {};

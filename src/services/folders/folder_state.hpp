@@ -34,8 +34,7 @@ struct ScanCounts {
 inline std::string displaced_key(const std::string& path, const core::SongId& song) {
   return path + '\0' + song.text();
 }
-/// The key of an earlier version that `path` keeps (changes/originals.hpp). It counts as displaced too, which
-/// is how 0.6.0 reads it.
+/// The key of an earlier version that `path` keeps (changes/originals.hpp). It counts as displaced too.
 inline std::string original_key(std::string_view path, const core::SongId& hold) {
   return std::string(path).append(2, '\0') + hold.text();
 }

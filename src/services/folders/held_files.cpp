@@ -282,8 +282,6 @@ Task<void> hold_listed_files(const Context& context) {
   bool done =
       co_await core::run_on(context.blocking, [&] { return std::filesystem::exists(marker, ignored); });
   for (auto delay = kListRetry.first; !done; delay = kListRetry.next(delay)) {
-    while (!context.referenced_songs.has_holds())
-      co_await context.timers.sleep_until(context.clock.now() + kListRetry.first);
     const auto folders = co_await hold_all_lists(context);
     done = folders.has_value();
     if (!done) co_await context.timers.sleep_until(context.clock.now() + delay);

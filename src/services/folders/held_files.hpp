@@ -56,8 +56,9 @@ core::Task<core::Result<void>> take_holds(FolderState& folder);
 /// neither a prune nor an erasure of the path frees. If this fails, that is what happens.
 core::Task<void> hold_before_overwrite(FolderState& folder, std::string path, core::Digest now);
 
-/// Waits for feature level 8 and creates the holds of all folders' listed files that this node stores, since
-/// a folder's own node may be dead. Then calls Context::on_held. Does that work once for a data folder.
+/// Files that were listed before 0.6.0 have no holds. Creates them for those of all folders that this node
+/// stores, since a folder's own node may be dead. Then calls Context::on_held. Does that work once for a data
+/// folder.
 core::Task<void> hold_listed_files(const Context& context);
 
 }  // namespace kadenza::services::folders

@@ -263,7 +263,7 @@ core::Song without_extensions(const core::Song& song) {
   tags.title = song.tags.qualified_title();
   tags.album = song.tags.qualified_album();
   for (const auto& field : core::tag_fields()) {
-    if (field.level > core::kFirstFeatureLevel) field.set(tags, "");
+    if (field.group != core::TagField::Group::kPlain) field.set(tags, "");
   }
   return {.id = song.id,
           .tags = std::move(tags),

@@ -24,9 +24,10 @@ std::optional<core::SongRecord> from_proto(const v1::SongRecord& message);
 
 std::string serialize(const core::Song& song);
 
-/// Whether the song has anything that a node of feature level 1 would drop or refuse.
+/// Whether the song has anything that release 0.1.0 did not store. Row versions and tie-breaks depend on it,
+/// so it must not change.
 bool is_extended(const core::Song& song);
-/// The fields of feature level 1 alone. Qualifiers become part of the names, so that these give the same id.
+/// The fields of release 0.1.0 alone. Qualifiers become part of the names, so that these give the same id.
 core::Song without_extensions(const core::Song& song);
 
 /// Whether the record has one hash for each chunk of its audio.

@@ -51,7 +51,6 @@ class FileReferences {
   virtual ~FileReferences() = default;
 
   // As in ReferencedSongs.
-  virtual core::Result<void> check_level() const = 0;
   virtual core::Task<core::Result<std::shared_ptr<IncomingFile>>> open(blobs::FolderFile file,
                                                                        std::string owner,
                                                                        core::Deadline deadline) = 0;

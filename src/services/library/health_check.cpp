@@ -86,8 +86,8 @@ bool takes_extra_replica(const core::NodeHealth& node, std::uint64_t bytes) {
 /// Whether a file lacks a copy in a second zone, although the cluster has one.
 enum class SecondZone : std::uint8_t { kNotLacking, kHasRoom, kLacksRoom };
 
-/// An offline node elsewhere is taken to have no copy, so the counts are upper bounds then. A node without a
-/// zone runs an older release, and takes no extra replicas.
+/// An offline node elsewhere is taken to have no copy, so the counts are upper bounds then. Zone 0 is a
+/// node that has not published its site yet.
 SecondZone second_zone_for(const core::LibraryHealth& health, std::uint64_t bytes, const CopyCount& count) {
   using enum SecondZone;
   if (count.readable() == 0 || health.replicas < 2) return kNotLacking;
@@ -98,13 +98,7 @@ SecondZone second_zone_for(const core::LibraryHealth& health, std::uint64_t byte
     return kNotLacking;
   bool has_other_zone = false, has_room = false;
   for (const core::NodeHealth& node : health.nodes) {
-    if (!node.stores || node.zone == zone) continue;
-    if (node.status == core::NodeHealth::Status::kOutdated) return kNotLacking;
-    if (node.zone == 0) {
-      // With fewer copies, it may be a replica that has yet to fetch the song.
-      has_other_zone |= node.counted && count.readable() >= health.replicas;
-      continue;
-    }
+    if (!node.stores || node.zone == 0 || node.zone == zone) continue;
     has_other_zone = true;
     has_room |= takes_extra_replica(node, bytes);
   }

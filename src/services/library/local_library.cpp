@@ -77,8 +77,7 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store,
       references(blobs, records),
       sidecars(options.data, blobs.disk()),
       writer({*database, records, catalogue, blobs, *reference_store, references, sidecars, *options.clock,
-              [this](const core::Song& song) { note_stored(song); },
-              [this] { return song_store.has_holds(); }}),
+              [this](const core::Song& song) { note_stored(song); }}),
       media(*options.clock, media::MediaOptions{.program = options.media_program}),
       orphans({blobs, references, catalogue, writer, media, *options.clock}),
       analyser({options.io, options.blocking, *database, records,
@@ -241,6 +240,11 @@ core::Task<void> LocalLibrary::stop() {
 
 media::MediaService& LocalLibrary::media() {
   return parts_->media;
+}
+
+core::Task<bool> LocalLibrary::is_indexed() {
+  const bool current = co_await parts_->index_updater->catch_up(LocalSearch::kIndexTimeout);
+  co_return current && !search_shards().status().building;
 }
 
 Analyser& LocalLibrary::analyser() {

@@ -9,7 +9,6 @@
 
 #include <boost/asio/any_io_executor.hpp>
 
-#include "core/feature_level.hpp"
 #include "core/music_library.hpp"
 #include "rules/ingest/media_reader.hpp"
 
@@ -56,8 +55,6 @@ class LocalLibrary final : public core::MusicLibrary {
     /// Other nodes may know the songs of files that have no record here. Such files then wait for
     /// RowStore::note_synchronized() or SongStore::note_alone() before their own tags are used.
     bool clustered = false;
-    /// As SongStore::check_level(). Null: it never fails. For core::kHolds it is also called during open().
-    std::function<core::Result<void>(core::FeatureLevel)> check_level = {};
     /// Whether the files of all library folders have their holds. Nothing expires before. Null: they have.
     std::function<bool()> are_folders_held = {};
     /// Bytes for the search index. If the library needs more, ShardIndex::assign() says what to index.
@@ -103,6 +100,8 @@ class LocalLibrary final : public core::MusicLibrary {
 
   /// Both live as long as the library.
   Analyser& analyser();
+  /// Whether searches see the whole catalogue, after a short wait for the index.
+  core::Task<bool> is_indexed();
   LocalScrub& scrub();
   /// For the attic. Lives as long as the library.
   const blobs::BlobStore& blob_store() const;

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "core/blocking.hpp"
-#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "services/blobs/chunk_hasher.hpp"
 #include "services/formats/song_limits.hpp"
@@ -226,10 +225,6 @@ boost::asio::any_io_executor LocalReferences::waiters() {
 
 void LocalReferences::join() {
   if (waiters_) waiters_->join();
-}
-
-Result<void> LocalReferences::check_level() const {
-  return library_.options.check_level ? library_.options.check_level(core::kLibraryFolders) : Result<void>();
 }
 
 Task<Result<std::shared_ptr<IncomingFile>>> LocalReferences::open(blobs::FolderFile file, std::string owner,

@@ -22,7 +22,6 @@ class LocalReferences final : public FileReferences {
   explicit LocalReferences(LocalLibrary::Parts& library);
   ~LocalReferences() override { join(); }
 
-  core::Result<void> check_level() const override;
   core::Task<core::Result<std::shared_ptr<IncomingFile>>> open(blobs::FolderFile file, std::string owner,
                                                                core::Deadline deadline) override;
   core::Task<core::Result<void>> flush() override;

@@ -11,7 +11,6 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
-#include "core/features.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "services/formats/song_proto.hpp"
@@ -367,20 +366,7 @@ core::Task<Result<void>> LocalSongStore::check_cover(std::vector<std::uint8_t> i
   co_return Result<void>();
 }
 
-Result<void> LocalSongStore::check_level(core::FeatureLevel level) const {
-  return library_.options.check_level ? library_.options.check_level(level) : Result<void>();
-}
-
-bool LocalSongStore::has_holds() const {
-  return check_level(core::kHolds).has_value();
-}
-
 Result<void> LocalSongStore::check_expiry() const {
-  if (const auto level = check_level(core::kHolds); !level) {
-    return core::fail(Errc::kConflict,
-                      core::message("expiry_needs_level", "Nothing is deleted from the trash yet. {}",
-                                    level.error().detail));
-  }
   if (!library_.options.are_folders_held || library_.options.are_folders_held()) return {};
   return core::fail(
       Errc::kUnavailable,

@@ -39,8 +39,6 @@ class LocalSongStore final : public SongStore {
   core::Task<core::Result<ExaminedSong>> reread(core::SongId id, core::Deadline deadline) override;
   core::Task<core::Result<void>> check_cover(std::vector<std::uint8_t> image,
                                              core::Deadline deadline) override;
-  core::Result<void> check_level(core::FeatureLevel level) const override;
-  bool has_holds() const override;
   core::Result<void> check_expiry() const override;
   core::Task<core::Result<std::uint64_t>> superseded() override;
   core::Task<core::Result<void>> hold_superseded() override;

@@ -76,20 +76,12 @@ Result<void> RecordWriter::displace(catalogue::Transaction& transaction, const c
                                     const core::Song& winner, std::vector<core::Song>& added) {
   const auto& audio = loser.song.audio;
   KADENZA_TRY(const bool stored, parts_.blobs.has(audio));
-  const bool has_holds = parts_.has_holds();
-  std::optional<core::SongRecord> hold;
-  if (stored && !has_holds) {
-    KADENZA_TRY_VOID(
-        parts_.records.supersede(transaction, winner.id, audio, winner.audio, parts_.clock.wall_now()));
-    if (core::retains_audio(loser.song, winner)) hold = core::as_replaced_audio(loser);
-  } else {
-    KADENZA_TRY_VOID(parts_.records.remove(transaction, winner.id, audio));
-  }
-  if (has_holds && (stored || parts_.referenced.contains(audio))) {
-    const auto query = catalogue::RowQuery::of(catalogue::RowQuery::By::kAudio, audio);
-    KADENZA_TRY(const auto rows, catalogue::find_rows(transaction.connection(), query));
-    hold = core::hold_for_displaced(loser, winner, stored || parts_.blobs.contains(winner.audio), rows);
-  }
+  KADENZA_TRY_VOID(parts_.records.remove(transaction, winner.id, audio));
+  if (!stored && !parts_.referenced.contains(audio)) return {};
+  const auto query = catalogue::RowQuery::of(catalogue::RowQuery::By::kAudio, audio);
+  KADENZA_TRY(const auto rows, catalogue::find_rows(transaction.connection(), query));
+  const auto hold =
+      core::hold_for_displaced(loser, winner, stored || parts_.blobs.contains(winner.audio), rows);
   if (hold) KADENZA_TRY_VOID(put(transaction, *hold, OnConflict::kMerge, added));
   return {};
 }

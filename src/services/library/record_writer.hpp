@@ -30,7 +30,6 @@ class RecordWriter {
     const RecordSidecars& sidecars;
     const core::Clock& clock;
     std::function<void(const core::Song&)> on_stored;  ///< after the commit; must not call back
-    std::function<bool()> has_holds;
   };
   explicit RecordWriter(Parts parts) : parts_(std::move(parts)) {}
 

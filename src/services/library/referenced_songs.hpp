@@ -42,8 +42,7 @@ class ReferencedFile {
   virtual core::Task<core::Result<void>> verify_audio(core::Deadline deadline) = 0;
   /// Clears core::kCoverField or core::kLyricsField of a song, if the owner may edit it.
   virtual core::Task<core::Result<void>> detach(core::SongId id, std::string field, bool by_admin) = 0;
-  /// As core::Upload::finish(), but needs no other node. The song may keep another file; below
-  /// feature level 8, this one is then not referenced.
+  /// As core::Upload::finish(), but needs no other node. The song may keep another file.
   virtual core::Task<core::Result<core::UploadOutcome>> add(core::TagOverrides overrides,
                                                             core::Deadline deadline) = 0;
   /// The file at this path had the hash `previous`, and has been retagged or rewritten. It becomes a new
@@ -102,9 +101,6 @@ class ReferencedSongs {
  public:
   virtual ~ReferencedSongs() = default;
 
-  /// Fails while the cluster lacks feature level 5, and so does open(). Never blocks.
-  virtual core::Result<void> check_level() const = 0;
-
   /// Reads and hashes the file. `owner` is a core::owner_key(). kNotFound if it is gone or no regular file;
   /// kForbidden if it is unreadable; kTooLarge above 4 GiB; kUnavailable
   /// if the folder is offline.
@@ -132,8 +128,6 @@ class ReferencedSongs {
   /// The folder's paths that a read or the scrub has found changed or gone since the last call. Never blocks.
   virtual std::set<std::string> take_failed_files(const std::filesystem::path& folder) = 0;
 
-  /// Whether the cluster has feature level 8. Below it, the next five calls do nothing. Never blocks.
-  virtual bool has_holds() const = 0;
   /// Takes the folder's hold on a present file, or takes it again. Reads the file only if no record here has
   /// its chunk hashes. kConflict if it has other bytes by now; otherwise fails as open() does.
   virtual core::Task<core::Result<void>> hold(std::string folder, FolderFile file, FileSong song,

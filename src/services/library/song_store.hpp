@@ -13,7 +13,6 @@
 #include "core/audio_stream.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
-#include "core/feature_level.hpp"
 #include "core/health.hpp"
 #include "core/ids.hpp"
 #include "core/music_library.hpp"
@@ -97,9 +96,8 @@ class IncomingSong {
 
   /// Makes this node a holder: checks that the bytes are the record's (kCorrupted), stores audio, cover and
   /// record durably (fsync), and adds the catalogue row. Of a record that loses against one with other audio,
-  /// the bytes stay: under core::hold_for_displaced(), or as superseded() below feature level 8. One that
-  /// the catalogue knows to have lost is not stored. With kMerge the cover may be absent, which verify() then
-  /// reports. No write() afterwards.
+  /// the bytes stay, under core::hold_for_displaced(). One that the catalogue knows to have lost is not
+  /// stored. With kMerge the cover may be absent, which verify() then reports. No write() afterwards.
   virtual core::Task<core::Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
                                                     OnConflict on_conflict, core::Deadline deadline) = 0;
 };
@@ -185,14 +183,10 @@ class SongStore {
                                                      core::Deadline /*deadline*/) {
     co_return core::Result<void>();
   }
-  /// Fails, naming the older nodes, while the cluster lacks this level of core/features.hpp. Never blocks.
-  virtual core::Result<void> check_level(core::FeatureLevel /*level*/) const { return {}; }
-  /// Whether it has the level core::kHolds.
-  virtual bool has_holds() const { return true; }
   /// Fails, with the reason, while nothing may expire here. Never blocks.
   virtual core::Result<void> check_expiry() const { return {}; }
-  /// How many files were displaced below the level of holds. They are kept on this disk, but not repaired or
-  /// handed off.
+  /// How many displaced files an earlier release has left without a hold. They are kept on this disk, but not
+  /// repaired or handed off.
   virtual core::Task<core::Result<std::uint64_t>> superseded() { co_return std::uint64_t{0}; }
   /// Turns those into alternates.
   virtual core::Task<core::Result<void>> hold_superseded() { co_return core::Result<void>(); }

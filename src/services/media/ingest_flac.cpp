@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "core/features.hpp"
 #include "core/tag_fields.hpp"
 #include "rules/ingest/text.hpp"
 
@@ -33,7 +32,7 @@ std::vector<std::string> vorbis_comments(const core::Tags& tags) {
   // The lines above are fixed, because a track that is cut again must have the same bytes.
   for (const auto& artist : tags.album_artists) add("ALBUMARTISTS", artist);
   for (const auto& field : core::tag_fields()) {
-    if (field.level < core::kLibraryFolders || field.file_keys.empty()) continue;
+    if (field.group != core::TagField::Group::kCredits || field.file_keys.empty()) continue;
     const auto key = field.file_keys.substr(0, field.file_keys.find('|'));
     const auto values = field.get(tags);
     for (std::string_view rest = values; !rest.empty();) add(key, rules::ingest::take_line(rest));

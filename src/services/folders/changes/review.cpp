@@ -64,7 +64,7 @@ class OverwriteReview {
       if (known.find(original.second.path) != nullptr)
         KADENZA_CO_TRY_VOID(co_await context_.referenced_songs.keep(folder_.settings.id, held));
     }
-    // What needs no decoding comes first, because an older node may expire it meanwhile.
+    // What needs no decoding comes first, and is all that can be done while the folder is offline.
     const auto to_decode = std::ranges::partition(versions_, [&known](const Version& version) {
       const KnownFile* now = known.find(version.path);
       return now == nullptr || !state_same_audio(*now, version.file);

@@ -48,7 +48,7 @@ core::Message no_other_node();
 FileCoverage coverage_of(const rules::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
                          bool complete);
 
-/// The same at feature level 8, where the backup is of the file itself. `by_songs` is the result above.
+/// The same for a file that has a hold, whose backup is of the file itself. `by_songs` is the result above.
 FileCoverage coverage_of(const library::Backup::File& file, bool deleted, bool complete,
                          const FileCoverage& by_songs);
 

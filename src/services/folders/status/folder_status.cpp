@@ -51,7 +51,7 @@ struct CoverageCounter::Listing {
   std::map<std::string, std::vector<library::FileSong>> originals;  ///< by path
   std::set<std::uint64_t> original_contents;
   PathSet inherited;  ///< the paths whose originals another member had, or that are no audio
-  bool complete = true, has_holds = false;
+  bool complete = true;
   core::Instant read_at{};
   core::WallTime last_change{};
 };
@@ -373,12 +373,6 @@ class CoverageTally {
           backup_.complete ? Coverage::kPending : Coverage::kUnknown,
           core::message("folder_entry_pending", "no other node has its entry in the file list yet")};
     }
-    if (held == nullptr && !known.deleted && known.songs.empty() && held_file(known)) {
-      ++result_.retried;
-      if (reason.empty())
-        reason =
-            core::message("folder_file_needs_upgrade", "it is backed up once every node has been upgraded");
-    }
     file.corrupt = is_corrupt(known);
     if (file.corrupt && reason.empty())
       reason = core::message("folder_file_corrupt", "it was already damaged when it was first read");
@@ -501,7 +495,6 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
   const Context& context = folder_.context;
   SharedFileList& list = folder_.list;
   const auto listing = std::make_shared<Listing>();
-  listing->has_holds = context.referenced_songs.has_holds();
   listing->read_at = context.clock.now();
   const FileOwners owners(context, list);
   const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
@@ -516,7 +509,7 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
     StatusEntry& entry = listing->entries.emplace_back();
     entry.path_hash = std::hash<std::string>()(path);
     entry.stamp = file.stamp;
-    if (listing->has_holds) entry.held = held_file(file);
+    entry.held = held_file(file);
     if (entry.held) entry.held->only_copies = !file.deleted;
     entry.shard = file.shard;
     entry.saved = list->is_saved(path, file.shard);
@@ -537,8 +530,7 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
     listing->complete = list.is_complete();
     co_return listing;
   }
-  if (unloaded_ && unloaded_->complete && unloaded_->has_holds == listing->has_holds &&
-      listing->read_at < unloaded_->read_at + kListingLifetime)
+  if (unloaded_ && unloaded_->complete && listing->read_at < unloaded_->read_at + kListingLifetime)
     co_return unloaded_;
   unloaded_.reset();
   KADENZA_CO_TRY(listing->complete, co_await file_lists::visit_files(context.documents, folder_.settings.id,

@@ -180,11 +180,6 @@ Task<Result<RestoreTestResult>> test_restore(FolderState& folder, RemoteBackup& 
   if (folder.taken_over) co_return std::unexpected(*folder.taken_over);
   const auto events = co_await read_events(context, folder.settings);
   if (events.taken_over) co_return core::fail(core::Errc::kConflict, *events.taken_over);
-  if (!context.referenced_songs.has_holds()) {
-    co_return core::fail(core::Errc::kUnavailable,
-                         core::message("restore_test_needs_upgrade",
-                                       "The restore test works once every node has been upgraded."));
-  }
   KADENZA_CO_TRY_VOID(co_await folder.list.load());
   if (!folder.list.is_complete()) co_return incomplete_list();
   auto files = files_to_test(folder.list->known(), request.complete_through);

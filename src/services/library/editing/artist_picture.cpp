@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "core/amendments.hpp"
-#include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
 #include "services/library/editing/editing.hpp"
@@ -19,9 +18,7 @@ core::Task<core::Result<core::Song>> attach_artist_picture(const Editing& editin
   const bool wanted = !picture.bytes.empty() && song.artist_picture != core::sha256(picture.bytes) &&
                       (replace || !song.artist_picture) &&
                       song.listed_artist_id() != core::artist_id(core::kVariousArtists);
-  if (!wanted || song.hidden() || !editing.songs.check_level(core::kExtensibleFormats) ||
-      !check_permission(song, by))
-    co_return song;
+  if (!wanted || song.hidden() || !check_permission(song, by)) co_return song;
   KADENZA_CO_TRY(const auto digest,
                  co_await store_attachment(editing, std::move(picture.bytes), by.receipt, deadline));
   const core::TagValues values{{std::string(core::kArtistPictureField), digest.text()}};

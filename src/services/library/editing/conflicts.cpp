@@ -13,11 +13,9 @@
 #include <vector>
 
 #include "core/attachments.hpp"
-#include "core/features.hpp"
 #include "core/log.hpp"
 #include "rules/ingest/albums.hpp"
 #include "rules/ingest/recordings.hpp"
-#include "services/formats/song_proto.hpp"
 #include "services/library/editing/matching.hpp"
 #include "services/library/holds/alternates.hpp"
 
@@ -38,10 +36,9 @@ bool is_other_encoding(const Song& a, const Song& b) {
 }
 
 /// A replacement keeps `first_stored`. Without both streams a retag cannot be told from other audio.
-bool are_separate_songs(const Editing& editing, const Song& a, const Song& b) {
+bool are_separate_songs(const Song& a, const Song& b) {
   if (core::are_distinct_recordings(a, b)) return true;
-  if (!editing.songs.has_holds() || a.first_stored == b.first_stored || core::have_same_audio(a, b))
-    return false;
+  if (a.first_stored == b.first_stored || core::have_same_audio(a, b)) return false;
   return a.stream && b.stream &&
          (!is_other_encoding(a, b) ||
           core::is_other_recording(core::as_stored(a).tags, a.properties.duration, core::as_stored(b).tags,
@@ -49,10 +46,10 @@ bool are_separate_songs(const Editing& editing, const Song& a, const Song& b) {
 }
 
 /// Two recordings at one place of one album are of two editions, so the losers form an album of their own.
-bool is_other_edition(const Editing& editing, const Song& loser, const Song& winner) {
-  return editing.songs.has_holds() && loser.stream && winner.stream && loser.tags.track != 0 &&
-         loser.album_id() && loser.album_id() == core::as_stored(winner).album_id() &&
-         !core::are_distinct_tracks(loser, winner) && are_separate_songs(editing, loser, winner);
+bool is_other_edition(const Song& loser, const Song& winner) {
+  return loser.stream && winner.stream && loser.tags.track != 0 && loser.album_id() &&
+         loser.album_id() == core::as_stored(winner).album_id() &&
+         !core::are_distinct_tracks(loser, winner) && are_separate_songs(loser, winner);
 }
 
 /// Whether the song with the record's id is its recording, with audio that has replaced the record's.
@@ -61,13 +58,12 @@ Task<Result<bool>> has_replaced(const Editing& editing, const Song& record) {
   if (!row || !catalogue::replaces(*row, record) || core::are_distinct_tracks(*row, record)) co_return false;
   // Both sides of a partition may have stored the file, and a replacement may have another length.
   const auto previous = core::PreviousAudio::of(*row);
-  co_return !are_separate_songs(editing, *row, record) || (previous && previous->audio == record.audio);
+  co_return !are_separate_songs(*row, record) || (previous && previous->audio == record.audio);
 }
 
 /// The loser's file is safe under its new id, so the hold under its old one is surplus. The stamps are low,
 /// so that a person's release of that hold overrides this one.
 Task<Result<void>> note_filed(const Editing& editing, Song loser, core::SongId filed) {
-  if (!editing.songs.has_holds()) co_return Result<void>();
   KADENZA_CO_TRY(auto hold, co_await hold_of(editing, loser));
   if (catalogue::replaces(hold, loser)) co_return Result<void>();
   const core::Release release{core::Release::Cause::kRefiled};
@@ -105,8 +101,8 @@ Task<Result<void>> forward_through(const Editing& editing, Song hold) {
   co_return co_await publish_one(editing, std::move(song));
 }
 
-/// Follows file_again() through the qualified titles, which is all there is below feature level 8. If the
-/// loser is not there yet, whoever files it forwards.
+/// Follows file_again() through the qualified titles: a loser that was filed before 0.6.0 has no hold that
+/// points to it. If the loser is not there yet, whoever files it forwards.
 Task<Result<void>> forward_by_title(const Editing& editing, Song row) {
   std::vector<core::Amendment> others;
   for (const auto& amendment : core::amendments_of(row)) {
@@ -151,8 +147,8 @@ std::optional<core::Release> removal_naming(const Song& hold, const Song& song) 
 
 }  // namespace
 
-LoserIds::LoserIds(const Editing& editing, const Song& loser, const Song& winner)
-    : lost_(loser.id), by_edition_(is_other_edition(editing, loser, winner)) {}
+LoserIds::LoserIds(const Song& loser, const Song& winner)
+    : lost_(loser.id), by_edition_(is_other_edition(loser, winner)) {}
 
 Song LoserIds::next(Song song) {
   if (!by_edition_) return with_next_qualifier(std::move(song));
@@ -167,11 +163,10 @@ Task<Result<bool>> needs_own_song(const Editing& editing, Song loser, Song winne
   if (loser.audio == winner.audio) co_return false;
   KADENZA_CO_TRY(const auto hold, co_await hold_of(editing, loser));
   if (core::release_of(hold)) co_return false;
-  if (are_separate_songs(editing, loser, winner)) co_return true;
+  if (are_separate_songs(loser, winner)) co_return true;
   // Whoever removed the winner did not mean this file, and nobody would see it as an alternate.
   KADENZA_CO_TRY(const auto row, co_await find_row(editing, loser.id));
-  if (!editing.songs.has_holds() || !row || !row->removed || row->first_stored == loser.first_stored)
-    co_return false;
+  if (!row || !row->removed || row->first_stored == loser.first_stored) co_return false;
   KADENZA_CO_TRY(const bool replaced, co_await has_replaced(editing, loser));
   co_return !replaced;
 }
@@ -192,21 +187,20 @@ Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, So
     KADENZA_CO_TRY(copy.cover, co_await editing.songs.cover_of(id));
   }
   auto song = loser.song;
-  LoserIds ids(editing, song, winner);
+  LoserIds ids(song, winner);
   KADENZA_CO_TRY(bool filed, co_await has_replaced(editing, song));
   while (!filed) {
     song = ids.next(std::move(song));
-    copy.record.song =
-        editing.songs.check_level(core::kExtensibleFormats) ? song : formats::without_extensions(song);
+    copy.record.song = song;
     RangeReader read = [&editing, id](core::ByteRange range) { return editing.songs.read(id, range); };
     KADENZA_CO_TRY(auto bytes, co_await receive_copy(editing, SongStore::Purpose::replica(song.audio),
                                                      song.size, std::move(read), deadline));
     KADENZA_CO_TRY(const auto outcome, co_await editing.replication.store(std::move(bytes), copy, deadline));
     KADENZA_CO_TRY(filed, co_await has_replaced(editing, song));
-    filed = filed || !are_separate_songs(editing, outcome.song, song);
+    filed = filed || !are_separate_songs(outcome.song, song);
     if (!filed) continue;
     bool kept = outcome.song.audio == song.audio;
-    if (!kept && editing.songs.has_holds()) {
+    if (!kept) {
       auto alternate = core::song_hold(copy.record);
       kept = co_await editing.songs.adopt(std::move(alternate));
     }
@@ -274,7 +268,6 @@ Task<Result<bool>> settle_alternate(const Editing& editing, core::SongId id) {
 
 Task<Result<void>> settle_alternates(const Editing& editing) {
   constexpr std::uint32_t kAlternatesPerPage = 500;
-  if (!editing.songs.has_holds()) co_return Result<void>();
   KADENZA_CO_TRY_VOID(co_await editing.songs.hold_superseded());
   for (RowQuery query{.by = RowQuery::By::kAlternates, .limit = kAlternatesPerPage};;
        query.offset += query.limit) {

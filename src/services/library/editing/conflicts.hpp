@@ -13,7 +13,7 @@ namespace kadenza::services::library {
 /// files the loser must use these, or it becomes two songs.
 class LoserIds {
  public:
-  LoserIds(const Editing& editing, const core::Song& loser, const core::Song& winner);
+  LoserIds(const core::Song& loser, const core::Song& winner);
 
   /// `song` with the next qualifier and its id.
   core::Song next(core::Song song);

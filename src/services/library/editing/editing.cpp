@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "core/attachments.hpp"
-#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "core/text.hpp"
 #include "services/catalogue/former_ids.hpp"
@@ -58,9 +57,7 @@ Result<void> check_row_size(const Song& row) {
 
 Song with_amendments(const Editing& editing, const Song& song, const core::TagValues& values) {
   const auto now = editing.clock.wall_now();
-  const auto origin = editing.songs.check_level(core::kPartitionTolerance)
-                          ? core::Origin::of(core::as_stored(song))
-                          : core::Origin();
+  const auto origin = core::Origin::of(core::as_stored(song));
   std::vector<core::Amendment> amendments;
   for (const auto& [field, value] : values)
     amendments.emplace_back(core::next_amendment(song, field, value, now)).origin = origin;
@@ -77,7 +74,6 @@ Song with_amendments(const Editing& editing, const Song& song, const core::TagVa
 }
 
 std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced) {
-  if (!editing.songs.check_level(core::kPartitionTolerance)) return replaced;
   return core::next_stamp(editing.clock.wall_now(), replaced);
 }
 
@@ -90,10 +86,6 @@ Result<void> check_same_recording(const Song& row, const Song& current) {
           "this id has just gone to another recording with the same names; find the song and try again"));
 }
 
-bool may_miss_quorum(const Editing& editing, const core::Receipt& receipt) {
-  return receipt.accepts_unreplicated() && editing.songs.has_holds();
-}
-
 Task<Result<Song>> refreshed_row(const Editing& editing, Song row, core::Deadline deadline) {
   return refreshed_row(editing, std::move(row), core::Receipt(), deadline);
 }
@@ -102,7 +94,7 @@ Task<Result<Song>> refreshed_row(const Editing& editing, Song row, core::Receipt
                                  core::Deadline deadline) {
   std::vector rows{row};
   const auto refreshed = co_await editing.replication.refresh(std::move(rows), deadline);
-  if (!refreshed && !may_miss_quorum(editing, receipt)) co_return std::unexpected(refreshed.error());
+  if (!refreshed && !receipt.accepts_unreplicated()) co_return std::unexpected(refreshed.error());
   KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
   if (current) KADENZA_CO_TRY_VOID(check_same_recording(row, *current));
   co_return current.value_or(row);

@@ -91,13 +91,11 @@ core::Result<void> check_same_recording(const core::Song& row, const core::Song&
 /// Replication::refresh(), and with kConflict if another recording has won its id.
 core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
                                                    core::Deadline deadline);
-/// As above, but falls back to the local row if may_miss_quorum().
+/// As above, but falls back to the local row if the receipt accepts an unreplicated write. A hold keeps the
+/// loser if the other side of a partition takes the same id meanwhile.
 core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
                                                    core::Receipt receipt, core::Deadline deadline);
-/// Whether a file may be stored or restored without the write quorum. That needs holds, which keep the loser
-/// if the other side of a partition takes the same id meanwhile.
-bool may_miss_quorum(const Editing& editing, const core::Receipt& receipt);
-/// The stamp of a record that replaces one with this stamp. Unchanged below feature level 3.
+/// The stamp of a record that replaces one with this stamp.
 std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced);
 
 /// The amendments that give `song` these tags. kInvalidArgument for an unknown field or an unusable value;

@@ -11,7 +11,6 @@
 
 #include "core/attachments.hpp"
 #include "core/date_added.hpp"
-#include "core/features.hpp"
 #include "core/identity.hpp"
 #include "services/library/editing/editions.hpp"
 #include "services/library/holds/alternates.hpp"
@@ -78,7 +77,7 @@ Editor::Songs Editor::targets(const Correction& correction, core::Deadline deadl
   bool cut_off = false;
   if (needs_replicas || songs.empty() || std::ranges::any_of(songs, &Song::hidden)) {
     const auto refreshed = co_await editing_->replication.refresh(songs, deadline);
-    const bool needs_quorum = restoring ? !may_miss_quorum(*editing_, correction.by.receipt) : needs_replicas;
+    const bool needs_quorum = restoring ? !correction.by.receipt.accepts_unreplicated() : needs_replicas;
     if (!refreshed && (needs_quorum || songs.empty())) co_return std::unexpected(refreshed.error());
     cut_off = !refreshed;
     const auto before = std::move(songs);
@@ -109,7 +108,6 @@ Editor::Songs Editor::targets(const Correction& correction, core::Deadline deadl
 
 Editor::Songs Editor::correct(Correction correction, core::Deadline deadline) {
   KADENZA_CO_TRY(auto songs, co_await targets(correction, deadline));
-  KADENZA_CO_TRY_VOID(editing_->songs.check_level(core::kExtensibleFormats));
   if (std::holds_alternative<Correction::RevertAudio>(correction.change))
     co_return co_await revert_audio(std::move(songs), std::move(correction.by), deadline);
   if (const auto* removal = std::get_if<Correction::Remove>(&correction.change))
@@ -263,7 +261,6 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
 core::Task<Result<std::size_t>> Editor::set_dates_added(std::vector<core::DateAdded> dates,
                                                         core::Principal by, bool dry_run,
                                                         core::Deadline deadline) {
-  KADENZA_CO_TRY_VOID(editing_->songs.check_level(core::kImportedHistory));
   std::map<core::SongId, std::vector<core::WallTime>> dates_of;
   std::vector<core::SongId> ids;  // in the caller's order, which tends to keep an album in one transaction
   for (const auto& one : dates) {

@@ -6,11 +6,9 @@
 
 #include "core/attachments.hpp"
 #include "core/base32.hpp"
-#include "core/features.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/sha256.hpp"
-#include "services/formats/song_proto.hpp"
 #include "services/library/cue_tracks.hpp"
 #include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/conflicts.hpp"
@@ -158,18 +156,17 @@ core::UploadOutcome UploadExecutor::report(const Whereabouts& whereabouts) {
 
 /// The replicas may know of a song with this id that this node's catalogue does not have yet.
 UploadExecutor::Done UploadExecutor::add(std::optional<Song> matched) {
-  if (upload_.lyrics && request_.extended) KADENZA_CO_TRY_VOID(co_await store_lyrics());
+  if (upload_.lyrics) KADENZA_CO_TRY_VOID(co_await store_lyrics());
   std::optional<LoserIds> refiled;
   while (true) {
-    auto record = request_.extended ? upload_ : formats::without_extensions(upload_);
-    KADENZA_CO_TRY(auto stored, co_await file_.store_as(std::move(record)));
+    KADENZA_CO_TRY(auto stored, co_await file_.store_as(upload_));
     row_ = std::move(stored.song);
     outcome_.added = stored.added;
     outcome_.searchable = stored.searchable || !stored.added;
     if (stored.added) break;
     if (matched || !is_another_song(row_, upload_, overrides_)) co_return co_await reconcile();
     // A replica that has stored the file under the lost id files it again too.
-    if (stored.partly_stored && !refiled) refiled.emplace(editing_, upload_, core::as_stored(row_));
+    if (stored.partly_stored && !refiled) refiled.emplace(upload_, core::as_stored(row_));
     upload_ = refiled ? refiled->next(std::move(upload_)) : with_next_qualifier(std::move(upload_));
   }
   if (matched && matched->overlay) {
@@ -181,7 +178,7 @@ UploadExecutor::Done UploadExecutor::add(std::optional<Song> matched) {
 }
 
 UploadExecutor::Done UploadExecutor::meet() {
-  if (request_.extended && !overrides_.replace && (overrides_.restore || overrides_.update)) {
+  if (!overrides_.replace && (overrides_.restore || overrides_.update)) {
     KADENZA_CO_TRY(row_, co_await refreshed_row(editing_, row_, overrides_.receipt, deadline_));
     // It may have been removed on the other side of a partition.
     const std::string listed;
@@ -274,7 +271,6 @@ UploadExecutor::Done UploadExecutor::replace(Displaced displaced) {
 /// before, moves it on to the trash.
 UploadExecutor::Done UploadExecutor::release_replaced(Song replaced, Displaced displaced) {
   auto release = core::release_of(replaced);
-  if (!editing_.songs.has_holds()) co_return Result<void>();
   if (!release && displaced != Displaced::kTrash)
     co_return co_await hold_overwritten_upload(std::move(replaced));
   if (!release)
@@ -331,8 +327,7 @@ UploadExecutor::Done UploadExecutor::reconcile() {
   if (!applied || (differs && !tags.apply && !overrides_.follow)) applied_ = tags.remembered;
   outcome_.updated = outcome_.updated || upgraded || (differs && tags.apply && applied);
   for (const auto& [field, value] : tags.differences) outcome_.differences.push_back(field);
-  if (request_.extended && !row_.removed && is_better_audio(row_, upload_))
-    outcome_.differences.emplace_back("audio");
+  if (!row_.removed && is_better_audio(row_, upload_)) outcome_.differences.emplace_back("audio");
   co_return Result<void>();
 }
 
@@ -416,7 +411,7 @@ Task<Result<Whereabouts>> UploadExecutor::keep() {
 /// kept as an alternate.
 UploadExecutor::Done UploadExecutor::store_again(ReceivedFile& file) {
   auto record = core::as_stored(row_);
-  if (editing_.songs.check_level(core::kPartitionTolerance)) ++record.stamp;
+  ++record.stamp;
   record.source.reset();
   KADENZA_CO_TRY(auto stored, co_await file.store_as(std::move(record)));
   if (!stored.same_audio) co_return replaced_meanwhile();
@@ -504,13 +499,10 @@ Task<Result<Song>> FiledUpload::song_to_replace(const core::TagOverrides& overri
 }
 
 Task<Result<core::UploadOutcome>> FiledUpload::finish(core::TagOverrides overrides, core::Deadline deadline) {
-  const auto level = editing_->songs.check_level(core::kExtensibleFormats);
-  if (overrides.update || overrides.replace) KADENZA_CO_TRY_VOID(level);
   const auto sender = incoming_->is_reference() ? Sender::kFolder
                       : overrides.follow        ? Sender::kCueImage
                                                 : Sender::kClient;
-  UploadRequest request{
-      {.owner = uploader_}, std::move(overrides), sender, level.has_value(), editing_->songs.has_holds()};
+  UploadRequest request{{.owner = uploader_}, std::move(overrides), sender};
   auto& asked = request.overrides;
   std::optional<Song> existing;
   if (asked.replace) {
@@ -528,7 +520,6 @@ Task<Result<core::UploadOutcome>> FiledUpload::finish(core::TagOverrides overrid
   song.owner = uploader_;
   song.parser_version = core::kParserVersion;
   if (examined.lyrics && !examined.lyrics->empty()) song.lyrics = core::sha256(*examined.lyrics);
-  if (formats::is_extended(formats::without_extensions(song))) KADENZA_CO_TRY_VOID(level);
   if (!existing) {
     KADENZA_CO_TRY(auto filing, co_await match_upload(*editing_, song, asked));
     song = std::move(filing.song);

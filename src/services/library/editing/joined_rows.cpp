@@ -42,7 +42,7 @@ Song prevailing(const Editing& editing, const Song& kept, const Song& other) {
   if (row.source != kept.source) row = core::with_source(row, kept.source);
   const auto release = core::release_of(kept);
   if (release || (row.attachment && core::release_of(row))) return with_release(editing, row, release);
-  // A removal from below feature level 8 names no version.
+  // A removal from before 0.6.0 names no version.
   if (row.removed && !kept.removed)
     return with_amendments(editing, row, {{std::string(core::kRemovedField), ""}});
   return row;
@@ -97,10 +97,7 @@ Task<Result<void>> prepare_page(const Editing& editing, const ClusterRows& clust
       row = core::with_owner(row, new_key(row.owner));
     if (is_shared) {
       const Song& loser = prevails(row, *other) ? *other : row;
-      // Older members must get no hold. This library brings removed songs only if there are none.
-      const bool may_hold = &loser == &row || editing.songs.has_holds();
-      if (may_hold && row.audio != other->audio && !loser.missing && !core::is_expired(loser))
-        losers.push_back(loser);
+      if (row.audio != other->audio && !loser.missing && !core::is_expired(loser)) losers.push_back(loser);
       Song joined = joined_row(editing, row, *other);
       if (joined != catalogue::merged_row(row, *other)) row = std::move(joined);
       if (row.first_stored == other->first_stored && row.audio == other->audio && row.stamp > other->stamp)

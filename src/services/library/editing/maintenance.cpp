@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/backoff.hpp"
-#include "core/features.hpp"
 #include "core/log.hpp"
 #include "services/library/editing/conflicts.hpp"
 
@@ -19,7 +18,6 @@ using core::Task;
 
 const core::Receipt needs_quorum;
 
-constexpr auto kLevelCheckInterval = std::chrono::seconds(2);
 /// The pause between expiry passes doubles from the first to the last. A node that has just started may hold
 /// copies that expired meanwhile; no replica accepts them, so they delay drains and changes of R until freed.
 constexpr std::chrono::seconds kFirstExpiryInterval{4};
@@ -131,7 +129,7 @@ core::TagValues reread_values(const core::Tags& stored, const core::Tags& read) 
 core::TagValues reread_credits(const core::Tags& stored, const core::Tags& read) {
   auto values = reread_values(stored, read);
   std::erase_if(values, [](const auto& entry) {
-    return core::find_tag_field(entry.first)->level < core::kLibraryFolders;
+    return core::find_tag_field(entry.first)->group != core::TagField::Group::kCredits;
   });
   const auto is_split = [&read](const std::string& genre) {
     auto rest = genre;
@@ -171,19 +169,15 @@ Task<bool> reread_songs(const Editing& editing, const core::Clock& clock, core::
 }
 
 Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers) {
-  while (!editing.songs.check_level(core::kExtensibleFormats))
-    co_await timers.sleep_until(clock.now() + kLevelCheckInterval);
   bool reread = false;
   auto counted = clock.now();
-  const auto gates = [&] {
-    return std::pair(editing.songs.has_holds(), editing.songs.check_expiry().has_value());
-  };
+  const auto may_expire = [&] { return editing.songs.check_expiry().has_value(); };
   for (core::Duration pause = kFirstExpiryInterval;;) {
     if (!reread) reread = co_await reread_songs(editing, clock, timers);
-    // While expiry waits for an upgrade, the next pass begins as soon as that has come.
-    const auto before = gates();
-    for (const auto until = clock.now() + pause; clock.now() < until && gates() == before;) {
-      const core::Instant next = before.second ? until : clock.now() + kFirstExpiryInterval;
+    // While expiry is suspended, the next pass begins as soon as that ends.
+    const bool before = may_expire();
+    for (const auto until = clock.now() + pause; clock.now() < until && may_expire() == before;) {
+      const core::Instant next = before ? until : clock.now() + kFirstExpiryInterval;
       co_await timers.sleep_until(next);
     }
     const auto now = clock.now();

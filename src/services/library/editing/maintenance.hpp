@@ -21,8 +21,8 @@ core::TagValues reread_values(const core::Tags& stored, const core::Tags& read);
 /// it did not split.
 core::TagValues reread_credits(const core::Tags& stored, const core::Tags& read);
 
-/// Re-reads songs, settles alternates and expires the trash for as long as the node runs, once it has feature
-/// level 2. Ends by cancellation. `clock` is the one that `timers` follow.
+/// Re-reads songs, settles alternates and expires the trash for as long as the node runs. Ends by
+/// cancellation. `clock` is the one that `timers` follow.
 core::Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers);
 
 }  // namespace kadenza::services::library

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <span>
 
-#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "services/formats/song_limits.hpp"
 #include "services/library/whole_copy.hpp"
@@ -60,7 +59,7 @@ Task<Result<core::UploadOutcome>> ReceivedFile::store_as(Song record) {
       if (cover.error().code != Errc::kNotFound && (own || own.error().code != Errc::kCorrupted))
         co_return std::unexpected(cover.error());
       record.cover = examined_.record.song.cover;
-      if (editing_.songs.check_level(core::kPartitionTolerance)) ++record.stamp;
+      ++record.stamp;
     }
   }
   stored.record.song = std::move(record);

@@ -204,7 +204,7 @@ class OpenedFile final : public ReferencedFile {
     if (!outcome.added && outcome.song.audio == audio()) {
       KADENZA_CO_TRY(outcome.song,
                      co_await make_copy(std::move(outcome.song), std::move(overrides), deadline));
-    } else if (outcome.song.audio != audio() && node_->editing().songs.has_holds()) {
+    } else if (outcome.song.audio != audio()) {
       KADENZA_CO_TRY_VOID(co_await file_->refer());
     }
     co_return outcome;
@@ -303,11 +303,8 @@ class FolderSongs final : public ReferencedSongs {
   FolderSongs(std::shared_ptr<WithoutQuorum> node, ListNodes list_nodes)
       : node_(std::move(node)), list_nodes_(std::move(list_nodes)) {}
 
-  Result<void> check_level() const override { return references().check_level(); }
-
   Task<Result<std::unique_ptr<ReferencedFile>>> open(FolderFile file, std::string owner,
                                                      core::Deadline deadline) override {
-    KADENZA_CO_TRY_VOID(check_level());
     KADENZA_CO_TRY(auto incoming, co_await references().open(file, owner, deadline));
     co_return std::make_unique<OpenedFile>(node_, std::move(incoming), std::move(file), std::move(owner));
   }
@@ -331,7 +328,6 @@ class FolderSongs final : public ReferencedSongs {
     references().set_offline(folder, offline);
   }
 
-  bool has_holds() const override { return node_->editing().songs.has_holds(); }
   Task<Result<void>> hold(std::string folder, FolderFile file, FileSong song,
                           core::Deadline deadline) override {
     (void)co_await follow_unlisted_change(file, song, deadline);

@@ -119,7 +119,7 @@ TagPlan plan_tags(const UploadRequest& request, const Song& row, bool upgraded) 
   const auto* earlier = earlier_file(row, asked);
   const bool is_its_file =
       core::have_same_audio(row, upload) || (earlier != nullptr && earlier->stream == upload.stream);
-  if (!is_its_file || !request.extended || row.removed) return {};
+  if (!is_its_file || row.removed) return {};
   TagPlan plan;
   if (earlier != nullptr) plan.remembered = earlier->tags;
   const auto before = plan.remembered.bytes.empty() ? last_read(row) : plan.remembered;
@@ -141,20 +141,18 @@ Keeping plan_keeping(const UploadRequest& request, const Song& row, StoredAudio 
   if (request.sender == Sender::kFolder || (request.sender == Sender::kCueImage && !same_file))
     return Keeping::kLeaveToFolder;
   if (stored == StoredAudio::kUnread) return Keeping::kReadFirst;
-  if (stored == StoredAudio::kWhole && !(folder_only && request.has_holds)) return Keeping::kBySong;
+  if (stored == StoredAudio::kWhole && !folder_only) return Keeping::kBySong;
   if (same_file) return Keeping::kStoreAgain;
   if (stored == StoredAudio::kWhole) return Keeping::kStoreFolderFile;
   // Only a folder's own node can tell that its file is gone.
   if (stored == StoredAudio::kLost && (!folder_only || row.missing) && request.may_change(row))
     return Keeping::kReplaceLost;
-  return request.has_holds ? Keeping::kAsAlternate : Keeping::kSkipOtherAudio;
+  return Keeping::kAsAlternate;
 }
 
 bool is_second_persons(const UploadRequest& request, const Song& row,
                        const std::optional<core::NodeId>& self) {
-  if (request.overrides.update || request.overrides.replace || !request.extended || row.removed ||
-      row.missing)
-    return false;
+  if (request.overrides.update || request.overrides.replace || row.removed || row.missing) return false;
   // A retag of a known file is an edit, by whoever may make it.
   if (earlier_file(row, request.overrides) != nullptr) return !request.may_change(row);
   return (!row.owner.empty() && row.owner != request.upload.owner) ||

@@ -20,13 +20,11 @@ struct UploadRequest {
   core::Song upload;  ///< owned by the uploader
   core::TagOverrides overrides;
   Sender sender = Sender::kClient;
-  bool extended = true;   ///< the cluster has feature level 2
-  bool has_holds = true;  ///< and level 8
 
   core::Principal by() const {
     return {upload.owner, overrides.by_admin ? core::Role::kAdmin : core::Role::kUploader};
   }
-  bool may_change(const core::Song& row) const { return extended && check_permission(row, by()); }
+  bool may_change(const core::Song& row) const { return check_permission(row, by()).has_value(); }
 };
 
 /// Fails if other nodes would refuse the row.

@@ -17,8 +17,8 @@ using core::Task;
 
 Song with_release(const Editing& editing, const Song& row, const std::optional<core::Release>& release) {
   if (!row.attachment) {
-    core::Removal removal{.date = release->date, .stamp = row.stamp, .by = release->by};
-    if (editing.songs.has_holds()) removal.file = row.audio;
+    const core::Removal removal{
+        .date = release->date, .file = row.audio, .stamp = row.stamp, .by = release->by};
     return with_amendments(editing, row, {{std::string(core::kRemovedField), removal.text()}});
   }
   const auto amendment = core::next_amendment(

@@ -29,7 +29,7 @@ std::unexpected<core::Error> unproved_overwrite() {
   return core::fail(core::Errc::kConflict,
                     core::message("trash_kept_unproved",
                                   "The file that replaced it may have different audio. The folder's node "
-                                  "checks that once it runs version 0.7.0 or later."));
+                                  "has yet to check that."));
 }
 
 std::unexpected<core::Error> last_backup() {

@@ -70,7 +70,6 @@ Task<Result<void>> store_hold(const Editing& editing, Song hold, FolderFile file
 
 Task<Result<void>> take_hold(const Editing& editing, std::string folder, FolderFile file, FileSong song,
                              core::Deadline deadline) {
-  if (!editing.songs.has_holds()) co_return Result<void>();
   const auto self = editing.replication.node();
   auto hold = first_hold(editing, folder, song);
   KADENZA_CO_TRY(auto row, co_await find_row(editing, hold.id));
@@ -102,7 +101,6 @@ Task<Result<void>> take_hold(const Editing& editing, std::string folder, FolderF
 }
 
 Task<Result<bool>> hold_stored_file(const Editing& editing, std::string folder, FileSong song) {
-  if (!editing.songs.has_holds()) co_return false;
   const core::SongRecord hold{.song = first_hold(editing, folder, song)};
   KADENZA_CO_TRY(const auto row, co_await find_row(editing, hold.song.id));
   if (row) co_return true;
@@ -116,7 +114,6 @@ Task<Result<bool>> hold_stored_file(const Editing& editing, std::string folder, 
 }
 
 Task<Result<void>> keep_hold(const Editing& editing, std::string folder, FileSong song) {
-  if (!editing.songs.has_holds()) co_return Result<void>();
   auto hold = first_hold(editing, folder, song);
   KADENZA_CO_TRY(const auto row, co_await find_row(editing, hold.id));
   if (row && core::is_active_hold(*row)) co_return Result<void>();
@@ -129,7 +126,6 @@ Task<Result<void>> keep_hold(const Editing& editing, std::string folder, FileSon
 
 Task<Result<void>> release_hold(const Editing& editing, std::string folder, FileSong song,
                                 core::Release release, bool own) {
-  if (!editing.songs.has_holds()) co_return Result<void>();
   auto hold = first_hold(editing, folder, song);
   KADENZA_CO_TRY(const auto row, co_await find_row(editing, hold.id));
   // An earlier release is out of date if the file has returned and gone again before it was held.

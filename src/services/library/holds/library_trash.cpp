@@ -8,7 +8,6 @@
 #include <span>
 #include <string>
 
-#include "core/features.hpp"
 #include "core/message_ids.hpp"
 #include "core/trash_reasons.hpp"
 #include "services/library/holds/alternates.hpp"
@@ -253,7 +252,7 @@ Task<Result<SongAlternates>> find_alternates(const Editing& editing, core::SongI
   co_return found;
 }
 
-/// With at least one hold. Replaced audio from below feature level 8 may be a second one.
+/// With at least one hold. Replaced audio from before 0.6.0 may be a second one.
 Task<Result<SongAlternates>> alternate_to_change(const Editing& editing, core::SongId id, core::Digest file,
                                                  core::Principal by) {
   KADENZA_CO_TRY(auto found, co_await find_alternates(editing, id));
@@ -312,7 +311,6 @@ Task<Result<Song>> LibraryTrash::restore(core::SongId id, core::Principal by, co
                                        id.text()));
   }
   if (found.row.attachment) {
-    KADENZA_CO_TRY_VOID(editing_->songs.check_level(core::kHolds));
     KADENZA_CO_TRY_VOID(co_await refreshed_row(*editing_, found.row, by.receipt, deadline));
     KADENZA_CO_TRY(found, co_await find_trashed(*editing_, id));
     const auto active = with_release(*editing_, found.row, std::nullopt);

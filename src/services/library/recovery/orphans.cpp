@@ -17,7 +17,6 @@
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
 #include "services/blobs/chunk_hasher.hpp"
-#include "services/formats/song_proto.hpp"
 #include "services/library/image_type.hpp"
 #include "services/media/interpret.hpp"
 
@@ -155,7 +154,6 @@ core::Result<bool> Orphans::adopt_by_tags(const core::Digest& digest, core::Wall
   song.audio = digest;
   song.first_stored =
       !core::is_plausible(modified) ? now : std::min<core::WallTime>(now, modified + kStampMargin);
-  song = formats::without_extensions(song);  // a re-read adds them when the feature level allows
   const auto row = parts_.catalogue.row(song.id);
   if (row && row->audio == digest) return adopt_by_row(digest);
   if (row) return quarantine(digest, extension, "a different recording has its title, artist and album");

@@ -129,7 +129,7 @@ TEST_F(Amendments, OfUsersOverrideRereadsAndSpareAnotherTrack) {
   EXPECT_TRUE(catalogue::merged_row(song, with_amendment(loser, "removed", "1")).removed);
 }
 
-TEST_F(Amendments, LeaveQualifiedSongsReadableAtFeatureLevelOne) {
+TEST_F(Amendments, QualifiedSongsKeepTheirIdsWithoutExtensions) {
   const core::Song song{.tags = {.title = "Allegro",
                                  .artist = "Quartet",
                                  .album = "Live",

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <gtest/gtest.h>
 
-#include "core/features.hpp"
 #include "core/tag_fields.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "services/catalogue/record_store.hpp"
@@ -51,10 +50,10 @@ TEST_F(SongFormat, EveryTagIsSentInItsOwnField) {
   }
 }
 
-TEST_F(SongFormat, TheLongestCreditsFitInWhatOlderNodesAccept) {
+TEST_F(SongFormat, TheLongestCreditsFitInTheirLimit) {
   auto full = plain;
   for (const auto& field : core::tag_fields()) {
-    if (field.level == core::kLibraryFolders)
+    if (field.group == core::TagField::Group::kCredits)
       field.set(full.tags, std::string(400, 'a') + "\n" + std::string(300, 'b'));
   }
   full.tags.album_artist = plain.tags.album_artist = "Both";

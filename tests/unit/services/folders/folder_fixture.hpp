@@ -127,11 +127,8 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
 
   /// `configured`: the setting serve.folder.
   void start(const std::vector<Path>& configured = {}) {
-    constexpr core::FeatureLevel kHoldsLevel = 8;
     library::LocalLibrary::Options options;
-    options.check_level = [this](core::FeatureLevel level) {
-      return has_holds_ || level < kHoldsLevel ? core::Result<void>() : core::fail(core::Errc::kConflict);
-    };
+    options.are_folders_held = [this] { return folders_held_.load(); };
     open(std::move(options));
     store_.emplace(library_->documents(), clock_, ++writer_);
     listeners_.emplace(listeners::StoredListeners::Dependencies{*store_, *library_, clock_, random_, {}});
@@ -339,7 +336,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
   const core::Principal admin_{"admin", core::Role::kAdmin};
   const testing::TemporaryFolder home_;
   const Path music_ = home_.path() / "Music";
-  std::atomic<bool> has_holds_ = true;  ///< the cluster has feature level 8
+  std::atomic<bool> folders_held_ = true;  ///< nothing expires while it is false
   std::set<core::Digest> evicted_;
   decltype(Context::read_majority) read_majority_;  ///< for the next start()
   FolderTime time_;

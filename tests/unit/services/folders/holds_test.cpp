@@ -19,6 +19,9 @@
 #include "core/sha256.hpp"
 #include "core/trash.hpp"
 #include "folder_fixture.hpp"
+#include "services/blobs/blob_store.hpp"
+#include "services/catalogue/connection.hpp"
+#include "services/catalogue/record_store.hpp"
 #include "services/file_lists/shards.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/scanning/skipped_files.hpp"
@@ -210,10 +213,11 @@ TEST_F(Holds, TheRemovalOfAnotherRecordWithTheSameBytesReleasesNoAlternate) {
 }
 
 TEST_F(Holds, AnEarlierReleasesRemovalHidesOtherAudioButNeverExpiresIt) {
-  has_holds_ = false;
   const auto pier = upload(first_);
-  change<core::Correction::Remove>(pier.id);
-  has_holds_ = true;
+  const core::Removal only_a_date{.date = clock_.wall_now()};
+  auto removal = core::next_amendment(pier, core::kRemovedField, only_a_date.text(), only_a_date.date);
+  removal.origin = core::Origin::of(core::as_stored(pier));
+  must(library_->rows().merge({core::amended(pier, std::vector{removal})}));
   pass_days(31);
   ASSERT_FALSE(is_stored(first_));
   lose_to(pier, second_);
@@ -237,11 +241,13 @@ TEST_F(Holds, AnAlternateThatNobodyReleasedBringsItsExpiredSongBack) {
 }
 
 TEST_F(Holds, AVersionWhoseHoldIsStillQueuedGetsItBeforeItIsOverwritten) {
-  has_holds_ = false;
-  const auto tune = write_album("Tides", "Tides", 1).front();
+  const auto tune = write_album("Tides", "Tides", 1).front().with("TCON", "Jazz");
   add();
-  has_holds_ = true;
+  await(folder().stop());  // or it would work off the queue
   FolderState& state = folder().state();
+  auto retagged = entry("Tides/01.mp3");
+  retagged.songs.front().file = hash(tune);
+  state.list->put("Tides/01.mp3", std::move(retagged));
   const auto file = held_file(entry("Tides/01.mp3")).value();
   const auto announce = [&](const Tune& now) {
     state.unheld["Tides/01.mp3"] = file;
@@ -253,20 +259,40 @@ TEST_F(Holds, AVersionWhoseHoldIsStillQueuedGetsItBeforeItIsOverwritten) {
   ASSERT_TRUE(hold && core::is_active_hold(*hold));
 }
 
-TEST_F(Holds, NothingExpiresBelowTheirLevelAndDisplacedFilesBecomeAlternatesAtIt) {
-  has_holds_ = false;
-  const auto pier = upload(first_), moss = upload(other_);
-  lose_to(pier, second_);
+TEST_F(Holds, NothingExpiresUntilTheListedFilesHaveTheirHolds) {
+  folders_held_ = false;
+  const auto moss = upload(other_);
   change<core::Correction::Remove>(moss.id);
   pass_days(400);
   EXPECT_FALSE(await(trash().empty({moss.id}, admin_, kNoDeadline)));
   EXPECT_TRUE(is_stored(other_));
-  EXPECT_EQ(must(library_->songs().superseded()), 1U);
 
-  has_holds_ = true;
-  must(library_->songs().hold_superseded());
+  folders_held_ = true;
   pass_days(0);
   EXPECT_FALSE(is_stored(other_));
+}
+
+TEST_F(Holds, AFileThatAnEarlierReleaseSupersededBecomesAnAlternate) {
+  const auto pier = upload(second_);
+  stop();
+  {
+    const auto text = first_.bytes();
+    auto store = blobs::BlobStore::open({.folder = folder_.path() / "blobs"}).value();
+    const auto loser = store.put(std::vector<std::uint8_t>(text.begin(), text.end())).value().digest;
+    const auto database = catalogue::Database::open(folder_.path()).value();
+    ASSERT_TRUE(database->write([&](catalogue::Transaction& transaction) -> core::Result<void> {
+      catalogue::Query(transaction.connection(), "INSERT INTO superseded VALUES (?1, ?2, NULL, ?3, ?4, 1)",
+                       pier.id, loser, pier.audio, catalogue::milliseconds(clock_.wall_now()))
+          .run();
+      return {};
+    }));
+    const catalogue::RecordStore records(*database);
+    EXPECT_EQ(records.superseded().value().size(), 1U);
+    EXPECT_TRUE(records.names_audio(loser).value());
+  }
+  start();
+  must(library_->songs().hold_superseded());
+  pass_days(400);
   EXPECT_EQ(must(library_->songs().superseded()), 0U);
   must(trash().choose_alternate(pier.id, hash(first_), admin_, kNoDeadline));
   EXPECT_TRUE(plays("Pier", first_));

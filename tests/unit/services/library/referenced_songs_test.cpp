@@ -253,20 +253,13 @@ TEST_F(ReferencedSongsTest, RepeatedCountsOfALargeFolderFollowItsHolds) {
   EXPECT_FALSE(count().back().held);
 }
 
-TEST_F(ReferencedSongsTest, RefusesWhatIsNoStableFileAndWaitsForTheFeatureLevel) {
+TEST_F(ReferencedSongsTest, RefusesWhatIsNoStableFile) {
   ASSERT_EQ(::mkfifo((music_ / "pipe.wav").c_str(), 0600), 0);
   EXPECT_EQ(await(songs().open(file("pipe.wav"), "ana", kNoDeadline)).error().code, Errc::kNotFound);
   write("a.wav", tone_);
-  {
-    const auto opened = await(songs().open(file("a.wav"), "ana", kNoDeadline));
-    write("a.wav", kadenza::testing::make_wav(220));
-    EXPECT_EQ(await(opened.value()->add(names(), kNoDeadline)).error().code, Errc::kConflict);
-  }
-  close();
-  open({.check_level = [](core::FeatureLevel level) {
-    return level > 4 ? core::fail(Errc::kUnavailable, "level 4") : Result<void>();
-  }});
-  EXPECT_EQ(await(songs().open(file("a.wav"), "ana", kNoDeadline)).error().code, Errc::kUnavailable);
+  const auto opened = await(songs().open(file("a.wav"), "ana", kNoDeadline));
+  write("a.wav", kadenza::testing::make_wav(220));
+  EXPECT_EQ(await(opened.value()->add(names(), kNoDeadline)).error().code, Errc::kConflict);
 }
 
 }  // namespace

@@ -31,8 +31,7 @@ enum Trait : unsigned {
   kAskUpdate = 1U << 10U,
   kAskRestore = 1U << 11U,
   kAskReplace = 1U << 12U,
-  kNoHolds = 1U << 13U,
-  kTraitsEnd = 1U << 14U,
+  kTraitsEnd = 1U << 13U,
 };
 
 struct Situation {
@@ -58,7 +57,6 @@ struct Situation {
     request.overrides.update = is(kAskUpdate);
     request.overrides.restore = is(kAskRestore);
     if (is(kAskReplace)) request.overrides.replace = row.id;
-    request.has_holds = !is(kNoHolds);
   }
   Keeping keeping(StoredAudio stored) const { return plan_keeping(request, row, stored, folder_only); }
 
@@ -104,10 +102,8 @@ TEST(UploadPlan, DecidesWhatKeepsTheRecording) {
       {kByBen, kBySong, kStoreAgain, kStoreAgain},
       {kCue, kBySong, kStoreAgain, kStoreAgain},
       {kFolderOnly, kStoreAgain, kStoreAgain, kStoreAgain},
-      {kFolderOnly | kNoHolds, kBySong, kStoreAgain, kStoreAgain},
       {kRetagged, kBySong, kAsAlternate, kReplaceLost},
       {kRetagged | kByBen, kBySong, kAsAlternate, kAsAlternate},
-      {kRetagged | kNoHolds, kBySong, kSkipOtherAudio, kReplaceLost},
       {kRetagged | kFolderOnly, kStoreFolderFile, kAsAlternate, kAsAlternate},
       {kRetagged | kFolderOnly | kMissing, kStoreFolderFile, kAsAlternate, kReplaceLost},
       {kRetagged | kCue, kLeaveToFolder, kLeaveToFolder, kLeaveToFolder},
