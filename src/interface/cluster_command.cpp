@@ -73,7 +73,6 @@ std::string admins_in(const json::value& answer) {
 
 void print_remaining_access(const json::value& removal, Console& console) {
   const std::string admins = admins_in(removal);
-  if (admins.empty()) return;  // the running node is of an older release
   if (removal.at("signed_out") == true) {
     console.out << tr("All sessions, app passwords, sign-in links, invitations and join tokens have ended.");
   } else {
@@ -102,18 +101,6 @@ core::Result<json::object> invitation_params(const CommandLine& line) {
   return params;
 }
 
-/// An older node ignores the parameters that it does not know, and makes a plain invitation.
-core::Result<json::value> ask_for_invitation(const CommandLine& line, const json::object& params) {
-  KADENZA_TRY(json::value answer, ask(line, "invite", params));
-  const auto ignored = [&](const char* param, const char* field) {
-    return params.contains(param) && core::json_member(answer, field).is_null();
-  };
-  if (ignored("friend", "friend") || ignored("replace", "replaces") || ignored("address", "dials"))
-    return fail(Errc::kConflict,
-                tr("The running node is too old for this kind of invitation. Restart it with this release."));
-  return answer;
-}
-
 std::string purpose_of(const json::value& invitation) {
   if (const std::string old = text_of(invitation, "replaces"); !old.empty())
     return trf("Using this token removes {} for good. The new machine gets its name, account and folders.",
@@ -136,19 +123,16 @@ std::string purpose_of(const json::value& invitation) {
 ExitCode run_invite(const CommandLine& line, Console& console) {
   const auto params = invitation_params(line);
   if (!params) return misused(console, params.error(), line.client.json);
-  const auto answer = ask_for_invitation(line, *params);
+  const auto answer = ask(line, "invite", *params);
   if (!answer) return failed(console, answer.error(), line.client.json);
   if (line.client.json) {
     print_json(console, *answer);
     return ExitCode::kOk;
   }
   console.out << text_of(*answer, "token") << '\n' << std::flush;
-  std::string command = text_of(*answer, "command");
-  if (command.empty())  // the running node is of an older release
-    command = "kadenza serve --rpc 0.0.0.0:4748 --join " + text_of(*answer, "token");
   console.err << purpose_of(*answer) << '\n';
   console.err << trf("Valid for one node, until {}. On its machine, run:", text_of(*answer, "expires"))
-              << "\n  " << command << '\n'
+              << "\n  " << text_of(*answer, "command") << '\n'
               << tr("If it has the Debian package, run this instead:") << "\n  sudo kadenza-setup --join "
               << text_of(*answer, "token") << '\n'
               << tr("With the compose file, set KADENZA_JOIN to the token.") << '\n';

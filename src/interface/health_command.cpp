@@ -52,7 +52,6 @@ void print_node_health(Console& console, const boost::json::value& health) {
 }
 
 void print_scrub(Console& console, const boost::json::value& scrub) {
-  if (!scrub.is_object()) return;  // an older node
   const std::string since = core::json_text(scrub, "verified_since");
   const auto percent =
       static_cast<int>(100 * core::json_number_as<double>(core::json_member(scrub, "progress")).value_or(0));
@@ -88,7 +87,6 @@ void print_song_set(Console& console, const boost::json::value& set, const std::
   if (count > songs.size()) console.out << "  " << trf("Not listed: {}", count - songs.size()) << '\n';
 }
 
-/// Nodes of 0.5.0 send no such set.
 void print_held_files(Console& console, const boost::json::value& health, const std::string& name,
                       const std::string& heading) {
   const auto count = core::json_number(core::json_at(health, "/" + name + "/count"));

@@ -31,7 +31,7 @@ void print_qr_code(Console& console, const std::string& url) {
     console.err << terminal_qr_code(url, console.width);
 }
 
-/// Empty if the node has a trusted address, or is too old to tell.
+/// Empty if the node has a trusted address.
 std::string address_advice(const boost::json::value& status) {
   if (!core::json_flag(status, "untrusted")) return {};
   return trf(

@@ -70,7 +70,7 @@ std::string reachability_text(const boost::json::value& own, const NodeNames& na
 
 void add_connectivity(Table& table, const boost::json::object& answer, const NodeNames& names) {
   const auto* own = answer.if_contains("connectivity");
-  if (own == nullptr || !own->is_object()) return;  // an older node
+  if (own == nullptr || !own->is_object()) return;
   table.add({{tr("reachable")}, {reachability_text(*own, names)}});
   const auto* mapping = own->get_object().if_contains("port_mapping");
   const std::string state = mapping != nullptr ? text_of(*mapping, "state") : "";
@@ -99,7 +99,7 @@ std::string search_share(const boost::json::value& node, const boost::json::valu
 
 void print_search_index(Console& console, const boost::json::value& search) {
   const auto count = [&](std::string_view key) { return count_of(search, key).value_or(0); };
-  if (count("shards") == 0) return;  // an older node
+  if (count("shards") == 0) return;
   console.out << styled(console, Style::kBold, tr("Search index")) << '\n';
   Table table({false, false});
   const auto row = [&](const char* name, std::string text) { table.add({{name}, {std::move(text)}}); };

@@ -21,7 +21,7 @@ ExitCode run_search(const CommandLine& line, Console& console, const middleware:
         const bool full = answer.songs.size() >= limit && answer.dropped.empty();
         if (line.client.json || full) co_return core::Result<void>();
         auto sung = co_await client.search_lyrics(query, std::min(limit, kOthersMax));
-        if (sung) lyrics = std::move(sung->songs);  // an older node refuses
+        if (sung) lyrics = std::move(sung->songs);
         co_return core::Result<void>();
       });
   if (!ended) return failed(console, ended.error(), line.client.json);

@@ -217,11 +217,6 @@ void print_next_steps(Console& console, const boost::json::value& report) {
 
 ExitCode run_status(const CommandLine& line, Console& console) {
   const auto report = ask_node(line.data_folder(), "safety", {});
-  if (!report && report.error().code == core::Errc::kNotFound)
-    return failed(console,
-                  {core::Errc::kNotFound,
-                   trf("The running node is older than this command. Restart it, or run “kadenza doctor”.")},
-                  line.client.json);
   if (!report) return explain_failed_check(line, console, report.error());
   const auto& verdict = core::json_member(*report, "verdict");
   if (line.client.json) {

@@ -60,7 +60,7 @@ struct SearchAnswer {
   std::vector<AlbumHit> albums;
   std::vector<ArtistHit> artists;
   bool partial = false;
-  std::string partial_reason = {};        ///< empty from an older node
+  std::string partial_reason = {};
   boost::json::object json;               ///< the whole answer as it came
   std::vector<std::string> dropped = {};  ///< words of the query that the songs were found without
 };
@@ -108,9 +108,9 @@ struct NetworkAnswer {
   std::vector<std::string> leaving;  ///< names of the members that leave
   std::vector<NetworkBucketInfo> buckets;
   std::vector<std::pair<std::string, std::uint64_t>> traffic;
-  std::optional<NetworkSettingsInfo> settings;  ///< none: an older node
-  std::optional<RepairInfo> repair;             ///< likewise
-  boost::json::object json;                     ///< the whole answer as it came
+  std::optional<NetworkSettingsInfo> settings;
+  std::optional<RepairInfo> repair;
+  boost::json::object json;  ///< the whole answer as it came
 };
 
 /// One node asked by a lookup; `told_by` is empty when the node asked first knew it.

@@ -74,7 +74,6 @@ Scrobbling::Scrobbling(const Parts& parts)
                   parts.clock,
                   parts.blocking,
                   parts.data / "scrobbles.db",
-                  parts.check_level,
                   {},
                   parts.public_url}) {
   for (const auto one : core::kScrobbleServices)

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <filesystem>
-#include <functional>
 #include <memory>
 #include <string>
 
@@ -27,7 +26,6 @@ class Scrobbling {
     const core::Clock& clock;
     boost::asio::any_io_executor io, blocking;
     std::filesystem::path data;
-    std::function<core::Result<void>()> check_level;
     std::string public_url;  ///< may be empty
   };
   /// Blocking.

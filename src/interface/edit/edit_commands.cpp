@@ -52,7 +52,7 @@ EditAnswer send_show(middleware::Client& client, const EditArguments& arguments)
 EditAnswer song_with_alternates(middleware::Client& client, const EditArguments& arguments) {
   KADENZA_CO_TRY(auto song, co_await send_show(client, arguments));
   auto alternates = co_await client.call(Verb::get, arguments.target("/alternates"));
-  // A removed song has none, and an older node lacks the route.
+  // A removed song has none.
   if (!alternates && alternates.error().code != core::Errc::kNotFound)
     co_return std::unexpected(alternates.error());
   song["alternates"] = list_of(alternates.value_or(boost::json::object()), "items");
@@ -136,9 +136,6 @@ EditAnswer send_audio(middleware::Client& client, const EditArguments& arguments
   middleware::UploadDetails details;
   details.replace = arguments.id;
   KADENZA_CO_TRY(auto answer, co_await client.upload(*file, std::move(details)));
-  if (answer.song.id != arguments.id)
-    co_return core::fail(core::Errc::kConflict,
-                         tr("The node is too old to replace audio and took the file as an ordinary upload."));
   co_return std::move(answer.song.json);
 }
 
@@ -185,7 +182,7 @@ void print_song_show(Console& console, const EditArguments& arguments, const boo
   print_item(console, arguments, song);
   std::vector<std::string> holders;
   for (const auto& holder : song.at("holders").as_array()) {
-    const auto name = text_of(holder, "name");  // an older node sends none
+    const auto name = text_of(holder, "name");
     holders.push_back(name.empty() ? text_of(holder, "node") : name);
   }
   if (!holders.empty()) console.out << fmt::format("{:<14}{}\n", "stored_on", fmt::join(holders, ", "));

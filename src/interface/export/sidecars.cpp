@@ -159,7 +159,6 @@ class FolderSidecars {
     for (const FolderGroup& group : group_by_folder(scan.files, scan.sidecars)) {
       const auto plan = co_await planner.plan(group);
       if (!plan) co_return false;
-      if (!plan->by_node) co_return true;  // a node this old has no corrections
       for (const PlannedUpload& planned : plan->songs) {
         const auto song = by_path.find(planned.file->path);
         if (song != by_path.end() && !planned.error && is_reproduced(*song->second, planned))

@@ -329,17 +329,14 @@ class FolderRestore {
            (core::json_flag(plan, "removed") && text_of(other, "owner") != text_of(*own, "owner"));
   }
 
-  /// Whether the restore concerns the node's scans or repair. An older node cannot be told.
+  /// Whether the restore concerns the node's scans or repair.
   bool is_known_to_node() const {
-    return restorable_.as_object().contains("restores") && !options_.dry_run &&
-           (reads_it_ || (is_whole_folder() && !core::json_flag(folder_, "local")));
+    return !options_.dry_run && (reads_it_ || (is_whole_folder() && !core::json_flag(folder_, "local")));
   }
 
   /// A node without folders would otherwise get the cluster's only one, at its owner's path.
   core::Result<void> check_not_a_friends() const {
-    if (!options_.to.empty() || core::json_flag(folder_, "local") ||
-        !restorable_.as_object().contains("restores"))
-      return {};
+    if (!options_.to.empty() || core::json_flag(folder_, "local")) return {};
     for (const auto& other : list_of(restorable_, "others")) {
       if (text_of(other, "id") == options_.folder && core::json_flag(other, "forgotten"))
         return core::fail(core::Errc::kNotFound, forgotten_advice(options_, other));

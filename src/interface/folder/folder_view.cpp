@@ -44,8 +44,7 @@ const char* verdict_label(const boost::json::value& folder) {
   if (const auto& causes = list_of(folder, "causes");
       causes.size() == 1 && cause_of(causes[0]) == core::BackupCause::kPaused)
     return tr("Backup paused");
-  if (verdict == "stuck") return tr("Backup stuck");
-  return folder_state_label(folder);  // an older node
+  return tr("Backup stuck");
 }
 
 const char* coverage_label(std::string_view coverage) {

@@ -51,20 +51,16 @@ void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
 NodeAnswer confirm_and_prune(const CommandLine& line, const FolderOptions& options,
                              boost::json::object params, Console& console) {
   params["dry_run"] = options.restore.dry_run;
-  // An older node would ignore the path, and prune everything.
-  if (asks_first(line, options) || params.contains("path_base32")) {
+  if (asks_first(line, options)) {
     KADENZA_TRY(auto planned, ask_for_preview(line, "prune", params));
-    if (options.restore.dry_run) return planned;
-    if (asks_first(line, options)) {
-      print_preview(preview_in(planned), console.err);
-      print_songs_in_use(planned, console.err);
-      const bool loses_recordings = files_with(preview_in(planned), core::Loss::kLastCopy) > 0;
-      if ((loses_recordings || !list_of(planned, "in_use").empty()) &&
-          !confirms(console, loses_recordings ? tr("Give up the recordings that exist nowhere else? [y/N] ")
-                                              : tr("Remove these songs too? [y/N] ")))
-        return not_confirmed();
-      params["shown"] = text_of(preview_in(planned), "token");
-    }
+    print_preview(preview_in(planned), console.err);
+    print_songs_in_use(planned, console.err);
+    const bool loses_recordings = files_with(preview_in(planned), core::Loss::kLastCopy) > 0;
+    if ((loses_recordings || !list_of(planned, "in_use").empty()) &&
+        !confirms(console, loses_recordings ? tr("Give up the recordings that exist nowhere else? [y/N] ")
+                                            : tr("Remove these songs too? [y/N] ")))
+      return not_confirmed();
+    params["shown"] = text_of(preview_in(planned), "token");
   }
   return ask_node(line.data_folder(), "folder.prune", std::move(params));
 }
@@ -97,7 +93,7 @@ NodeAnswer forget_with_songs(const CommandLine& line, const FolderOptions& optio
   auto forgotten = ask_node(line.data_folder(), "folder.remove", {{"folder", id}, {"forget", true}});
   if (!forgotten && forgotten.error().code != core::Errc::kNotFound) return forgotten;
   auto purged = ask_node(line.data_folder(), "attic.purge", {{"folder", id}, {"if_node_left", true}});
-  // A standalone or older node does not know the method.
+  // A standalone node does not know the method.
   if (!purged && purged.error().code != core::Errc::kNotFound) return purged;
   return pruned;
 }

@@ -322,8 +322,6 @@ class FileRestore {
       std::vector<std::uint8_t> bytes;
       const auto answer = ask_node(options_.data, "folder.read", params, bytes);
       if (answer) {
-        if (auto decoded = base32_member(*answer, "bytes"))
-          bytes = std::move(*decoded);  // from an older node
         const std::scoped_lock lock(mutex_);
         progress_->moved(static_cast<std::int64_t>(bytes.size()));
         failed_reads_ = 0;
@@ -452,12 +450,6 @@ core::Result<BackupEntries> list_backup(const RestoreOptions& options, bool susp
   BackupEntries backup;
   for (bool more = true; more;) {
     KADENZA_TRY(const auto page, ask_node(options.data, "folder.backup", params));
-    // An older node would ignore these parameters, and list the current files.
-    const auto lacks = [&page](const char* field) { return !page.as_object().contains(field); };
-    if (((options.at || suspect) && lacks("complete")) || (options.originals && lacks("originals")) ||
-        (!options.within.empty() && lacks("all_online")))
-      return core::fail(core::Errc::kUnavailable,
-                        tr("The running node is too old for this. Restart it with this version."));
     backup.complete = backup.complete && core::json_flag(page, "complete", true);
     backup.all_online = core::json_flag(page, "all_online");
     backup.restorable_since_ms = core::json_number(page, "restorable_since_ms");
@@ -472,7 +464,7 @@ core::Result<BackupEntries> list_backup(const RestoreOptions& options, bool susp
       }
     }
     params["cursor"] = text_of(page, "next");
-    more = !lacks("next");
+    more = page.as_object().contains("next");
   }
   if (!suspect) defer_dependent_files(backup, options);
   return backup;

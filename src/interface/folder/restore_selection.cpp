@@ -44,7 +44,6 @@ std::optional<std::string> path_within(const std::string& root, const std::strin
 
 core::Result<boost::json::value> restorable_folders(const RestoreOptions& options) {
   KADENZA_TRY(auto own, ask_node(options.data, "folder.progress", {}));
-  if (!own.as_object().contains("restores")) return own;
   KADENZA_TRY(auto all, ask_node(options.data, "restore.list", {{"forgotten", options.at.has_value()}}));
   all.as_object()["folders"] = std::move(own.at("folders"));
   return all;

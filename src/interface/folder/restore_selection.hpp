@@ -15,7 +15,7 @@ std::string absolute_folder(const std::string& path);
 /// The part of the absolute `path` below `root`; none if it is outside. Either may lead through a link.
 std::optional<std::string> path_within(const std::string& root, const std::string& path);
 
-/// The answer of `restore.list`, with this node's `folders`. An older node gives only those.
+/// The answer of `restore.list`, with this node's `folders`.
 core::Result<boost::json::value> restorable_folders(const RestoreOptions& options);
 
 /// Resolves `options.folder`, which may be an id, any path in a folder, or empty for the unfinished restores.

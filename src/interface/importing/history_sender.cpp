@@ -7,9 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/json_getters.hpp"
-#include "core/message_ids.hpp"
 #include "core/percent_encoding.hpp"
-#include "interface/i18n.hpp"
 #include "interface/listening/requests.hpp"
 #include "rules/importing/own_formats.hpp"
 
@@ -43,7 +41,7 @@ core::Task<core::Result<boost::json::value>> HistorySender::post(std::string byt
 }
 
 core::Task<core::Result<boost::json::value>> HistorySender::send_backup(std::string bytes) {
-  co_return co_await post(std::move(bytes), "", false);
+  co_return co_await post(std::move(bytes), "", options_.dry_run);
 }
 
 bool HistorySender::identify(rules::importing::History& history) {
@@ -83,12 +81,7 @@ core::Task<core::Result<boost::json::value>> HistorySender::send(rules::importin
   if (identify(history) && hash_files) KADENZA_CO_TRY_VOID(co_await hash_wanted(history));
   auto lines = rules::importing::write_lines(history);
   history = rules::importing::History();
-  auto report = co_await post(std::move(lines), std::move(user), options_.dry_run);
-  if (!report && report.error().detail.is(core::message_ids::kIncompletePersonalExport)) {
-    co_return core::fail(core::Errc::kConflict, tr("This node has no dry run and imports only Kadenza's own "
-                                                   "exports. Upgrade it to version 0.5 or later."));
-  }
-  co_return report;
+  co_return co_await post(std::move(lines), std::move(user), options_.dry_run);
 }
 
 }  // namespace kadenza::interface

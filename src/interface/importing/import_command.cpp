@@ -76,7 +76,7 @@ ExitCode run_import(const CommandLine& line, const ImportOptions& options, Conso
   }
   ImportFiles files;
   if (!*login) {
-    if (const auto read = files.read(options.sources, options.dry_run); !read)
+    if (const auto read = files.read(options.sources); !read)
       return failed(console, read.error(), line.client.json);
   }
   if (!options.mappings.empty() && !files.navidrome) {

@@ -103,7 +103,7 @@ ImportFiles::~ImportFiles() {
   if (!unpacked_.empty()) remove_all(unpacked_, ignored);
 }
 
-core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool dry_run) {
+core::Result<void> ImportFiles::read(const std::vector<std::string>& paths) {
   using rules::importing::Format;
   rules::importing::Reader reader;
   std::filesystem::path database;
@@ -112,7 +112,7 @@ core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool
     KADENZA_TRY(const auto head, file.head());
     const auto format = rules::importing::recognise(head);
     if (format == Format::kSqliteLog) return unpack_into(unpacked_, "navidrome.db-wal", file);
-    if (format != Format::kSqlite && (format != Format::kBackup || dry_run)) return reader.read(file);
+    if (format != Format::kSqlite && format != Format::kBackup) return reader.read(file);
     ++exclusive;
     if (format == Format::kBackup) {
       KADENZA_TRY(backup, file.all(rules::importing::kImportBytesMax));

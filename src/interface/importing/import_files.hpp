@@ -22,11 +22,10 @@ class ImportFiles {
   ImportFiles& operator=(const ImportFiles&) = delete;
   ~ImportFiles();
 
-  /// Call it once. In a dry run, Kadenza's own export is read into `history`, because an older node would
-  /// ignore the dry-run parameter and import a `backup`. Errors: kNotFound, kInvalidArgument, kTooLarge.
-  core::Result<void> read(const std::vector<std::string>& paths, bool dry_run);
+  /// Call it once. Errors: kNotFound, kInvalidArgument, kTooLarge.
+  core::Result<void> read(const std::vector<std::string>& paths);
 
-  std::optional<std::string> backup;  ///< Kadenza's export, to be sent as it is, which older nodes take too
+  std::optional<std::string> backup;  ///< Kadenza's export, to be sent as it is
   std::unique_ptr<NavidromeDatabase> navidrome;
   std::optional<rules::importing::History> history;
 

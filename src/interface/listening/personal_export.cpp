@@ -84,10 +84,8 @@ core::Result<void> write_playlists(const boost::json::value& data, const Exporte
 core::Task<core::Result<std::filesystem::path>> export_personal_data(middleware::Client& client,
                                                                      std::filesystem::path root,
                                                                      const ExportedFiles& files) {
-  const auto text = co_await fetch_text(client, "/api/v1/me/export");
-  if (!text && text.error().code == core::Errc::kNotFound) co_return std::filesystem::path();
-  if (!text) co_return std::unexpected(text.error());
-  KADENZA_CO_TRY(const auto data, parse_response_json(*text));
+  KADENZA_CO_TRY(const auto text, co_await fetch_text(client, "/api/v1/me/export"));
+  KADENZA_CO_TRY(const auto data, parse_response_json(text));
   auto folder = root / portable_name("kadenza-" + core::json_text(data, "user"));
   std::error_code reported_by_the_write;
   // An account without a history, as in a new library, must not replace the backup of one.
@@ -95,7 +93,7 @@ core::Task<core::Result<std::filesystem::path>> export_personal_data(middleware:
       (core::json_items(data, "songs").empty() || exists(folder / kPersonalDataFile, reported_by_the_write)))
     co_return std::filesystem::path();
   create_directory(folder, reported_by_the_write);
-  KADENZA_CO_TRY_VOID(core::replace_file(folder / kPersonalDataFile, *text, 0600));
+  KADENZA_CO_TRY_VOID(core::replace_file(folder / kPersonalDataFile, text, 0600));
   KADENZA_CO_TRY_VOID(write_playlists(data, files, folder));
   co_return folder;
 }

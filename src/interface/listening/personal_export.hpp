@@ -20,8 +20,8 @@ inline constexpr std::string_view kPersonalDataFile = "personal-data.json";
 using ExportedFiles = std::map<std::string, std::filesystem::path>;
 
 /// Writes the logged-in user's data and playlists to `root`/kadenza-USER, replacing files of the same names,
-/// and returns that folder. Writes nothing and returns an empty path if the user has no data or the server is
-/// too old to have any. `files` outlives the call.
+/// and returns that folder. Writes nothing and returns an empty path if the user has no data.
+/// `files` outlives the call.
 core::Task<core::Result<std::filesystem::path>> export_personal_data(middleware::Client& client,
                                                                      std::filesystem::path root,
                                                                      const ExportedFiles& files);

@@ -91,10 +91,8 @@ core::Result<TrashListing> load_trash(const CommandLine& line, const TrashOption
   const auto fetch = [&trash](middleware::Client& client) { return fetch_trash_pages(client, trash); };
   const auto loaded = options.to ? read_trash_pages(line, trash)
                                  : run_client(line.client, middleware::TokenStore::of_user(), fetch);
-  if (loaded) return trash;
-  if (loaded.error().code != core::Errc::kNotFound) return std::unexpected(loaded.error());
-  return core::fail(core::Errc::kNotFound,
-                    tr("The node is too old to have a trash. Upgrade it, or use “kadenza song removed”."));
+  if (!loaded) return std::unexpected(loaded.error());
+  return trash;
 }
 
 /// The entries that the command names; all if it names none.
@@ -250,7 +248,7 @@ TrashStep verify_last_copies(middleware::Client& client, boost::json::array& ent
       continue;
     auto target = "/api/v1/trash/" + core::percent_encoded(text_of(entry, "id"));
     const auto verified = co_await client.call(boost::beast::http::verb::get, std::move(target));
-    if (!verified && verified.error().code == core::Errc::kNotFound) continue;  // gone, or an older node
+    if (!verified && verified.error().code == core::Errc::kNotFound) continue;  // it is gone
     entry.as_object()["last_copy"] = !verified || core::json_flag(*verified, "last_copy", true);
   }
   co_return core::Result<void>();

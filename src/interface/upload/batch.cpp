@@ -102,7 +102,7 @@ class UploadRun {
     return static_cast<std::size_t>(file - batch_.files.data());
   }
 
-  /// An older node plans a text file as a song.
+  /// The node's plan could name a sidecar as a song.
   bool is_audio(const UploadFile* file) const { return index_of(file) < batch_.files.size(); }
 
   void read_cache() {
@@ -262,8 +262,6 @@ class UploadRun {
 
   void preview(const GroupPlan& plan) {
     UploadReport& report = batch_.report;
-    if (!plan.by_node)
-      return stop({core::Errc::kInvalidArgument, tr("The node is too old for --dry-run. Upgrade it first.")});
     for (const PlannedUpload& song : plan.songs) {
       const std::string& path = song.file->path;
       if (!is_audio(song.file)) continue;

@@ -168,7 +168,7 @@ core::Task<core::Result<void>> inspect_files(middleware::Client& client, std::ve
     auto request = client.call(boost::beast::http::verb::post, "/api/v1/uploads/inspect", &body);
     KADENZA_CO_TRY(const auto answer, co_await std::move(request));
     const auto findings = core::json_items(answer, "files");
-    if (findings.size() != asked.size()) co_return core::fail(core::Errc::kNotFound);
+    if (findings.size() != asked.size()) co_return core::fail(core::Errc::kInternal);
     for (std::size_t i = 0; i < asked.size(); ++i) {
       if (take_finding(*asked[i], findings[i])) queue.push_back(asked[i]);
     }
@@ -315,18 +315,7 @@ core::Task<core::Result<GroupPlan>> UploadPlanner::plan(const FolderGroup& group
     if (!has_sidecar_name(*file)) files.push_back({file, paths.of(*file), {}, {}, {}});
   }
   for (const UploadFile* file : group.sidecars) files.push_back({file, paths.of(*file), {}, {}, {}});
-  if (node_plans_) {
-    const auto inspected = co_await inspect_files(client_, files);
-    if (!inspected && inspected.error().code != core::Errc::kNotFound)
-      co_return std::unexpected(inspected.error());
-    node_plans_ = inspected.has_value();
-  }
-  if (!node_plans_) {
-    GroupPlan plain;
-    plain.by_node = false;
-    for (const UploadFile* file : group.audio) plain.songs.push_back(as_it_is(file));
-    co_return plain;
-  }
+  KADENZA_CO_TRY_VOID(co_await inspect_files(client_, files));
 
   std::vector<const UploadFile*> planned;
   boost::json::array listing;

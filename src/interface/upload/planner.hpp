@@ -26,7 +26,7 @@ struct PlannedUpload {
   const UploadFile* cover = nullptr;
   const UploadFile* artist_picture = nullptr;
   std::string query, lyrics;
-  std::string match;                         ///< empty from an older node, as are the next three
+  std::string match;
   std::optional<core::FileIdentity> source;  ///< the id of its names, and its tags
   std::chrono::milliseconds duration{0};
   bool lossless = false;
@@ -46,7 +46,6 @@ struct GroupPlan {
   std::vector<PlannedUpload> songs;
   std::vector<const UploadFile*> used_sidecars;
   std::vector<std::pair<const UploadFile*, core::Message>> warnings;
-  bool by_node = true;  ///< false: the node is too old, and each file is sent as it is
 };
 
 /// Asks the node how to upload one group after the other. Remembers their albums, so that releases with equal
@@ -71,7 +70,6 @@ class UploadPlanner {
   const UploadOptions& options_;
   const bool with_tags_;
   FileMemory* const memory_;
-  bool node_plans_ = true;
   std::multimap<std::string, std::string> albums_;  ///< JSON by name
 };
 

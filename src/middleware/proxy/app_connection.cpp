@@ -211,10 +211,9 @@ void AppConnection::remember_log_in(const Request& request, const Answer& answer
     shared_.subsonic_credentials = subsonic_credentials_in(target);
 }
 
-core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& request,
-                                                                   Failover::Wanted wanted) {
+core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& request) {
   for (unsigned asked = 1;; ++asked) {
-    KADENZA_CO_TRY(Response response, co_await shared_.nodes.send(request, wanted));
+    KADENZA_CO_TRY(Response response, co_await shared_.nodes.send(request));
     const auto length = length_of(response);
     if (!has_body(request.head.method(), response.status()) || !length || *length > kSmallMax) {
       co_return Answer{std::move(response), std::nullopt};
@@ -233,7 +232,6 @@ core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& requ
 }
 
 core::Task<core::Result<AppConnection::Answer>> AppConnection::forward(Request& request) {
-  Failover::Wanted wanted;
   std::optional<core::Semaphore::Permit> permit;
   if (is_long_poll(request.head.method(), request.head.target())) {
     permit = shared_.long_polls.try_acquire();
@@ -244,9 +242,8 @@ core::Task<core::Result<AppConnection::Answer>> AppConnection::forward(Request& 
                         "Too many players are open through this proxy. Close some of them."));
     }
     idle_ = true;  // a proxy that stops does not wait for it
-    wanted = [](const Response& response) { return response.status() != 404; };  // an older release
   }
-  co_return co_await ask(request, std::move(wanted));
+  co_return co_await ask(request);
 }
 
 core::Task<bool> AppConnection::answer_one() {

@@ -52,7 +52,7 @@ class AppConnection {
   /// `target` selects the format of the error, as for answer_text().
   core::Task<bool> refuse(Refusal refusal, std::string target);
   Request forwarded() const;
-  core::Task<core::Result<Answer>> ask(Request& request, Failover::Wanted wanted);
+  core::Task<core::Result<Answer>> ask(Request& request);
   core::Task<core::Result<Answer>> forward(Request& request);
   std::string head_of(const Answer& answer, bool keep_alive, bool chunked) const;
   core::Task<bool> pass_on(Request request, Answer answer);

@@ -16,7 +16,6 @@
 #include "core/await_on.hpp"
 #include "core/background.hpp"
 #include "core/container.hpp"
-#include "core/features.hpp"
 #include "core/local_host.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
@@ -257,7 +256,7 @@ core::Result<void> Domain::State::check_can_change() {
   if (!urls_changed)
     return core::fail(core::Errc::kUnavailable,
                       core::message("node_not_ready", "The node is starting or stopping."));
-  return view->require_level(core::kClusterDomain);
+  return {};
 }
 
 core::Result<void> Domain::State::check_no_setup() const {
@@ -273,9 +272,6 @@ JsonTask Domain::State::begin_setup(boost::json::object params) {
   KADENZA_CO_TRY_VOID(check_can_change());
   const auto state = store.state();
   KADENZA_CO_TRY(domain::Config config, domain::parse_config(params, state->config));
-  // Older nodes would take it for DuckDNS.
-  if (config.provider() == "cloudflare")
-    KADENZA_CO_TRY_VOID(store.document.view()->require_level(core::kHolds));
   if (!state->config || state->config->name() != config.name()) {
     if (!exposer.listener()) {
       co_return core::fail(core::Errc::kConflict,

@@ -678,7 +678,6 @@ LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
   co_return answer;
 }
 
-/// A method of its own, so that an older node fails instead of taking the request for the command itself.
 LibraryFolders::Answer LibraryFolders::preview(boost::json::object params) {
   const auto command = core::json_text(params, "command");
   params["dry_run"] = true;

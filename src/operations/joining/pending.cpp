@@ -7,9 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
-#include "core/features.hpp"
 #include "core/replace_file.hpp"
 #include "distributed/cluster/document_book.hpp"
 #include "distributed/cluster/joined_accounts.hpp"
@@ -46,25 +43,6 @@ Result<cluster::ClusterState> accounts_of(const std::filesystem::path& data, con
   cluster::ClusterState state;
   if (alone) cluster::put_standalone_accounts(state, *alone, keys, keys, stamp);
   return cluster::portable_accounts(state, keys, stamp);
-}
-
-/// Older nodes would expire the library's holds, and could not tell its songs from removed ones. Other
-/// libraries only need account keys.
-Result<void> check_can_take_library(const cluster::ClusterState& state, bool needs_holds) {
-  const auto needed = needs_holds ? core::kHolds : core::kPartitionTolerance;
-  std::vector<std::string> behind;
-  for (const auto& [id, entry] : state.members.entries()) {
-    const auto member = cluster::MemberRecord::decode(*entry.value);
-    // A node that is still joining, like this one, has announced neither its URLs nor its level.
-    if (!member->http_urls.empty() && member->feature_level < needed) behind.push_back(member->name);
-  }
-  if (behind.empty()) return {};
-  return core::fail(
-      core::Errc::kConflict,
-      core::message("join_needs_upgrade",
-                    "These members run a release that cannot take in another library: {}. Upgrade "
-                    "them, then join again. Nothing has changed on this node.",
-                    fmt::join(behind, ", ")));
 }
 
 }  // namespace
@@ -130,14 +108,13 @@ bool began_apart(const std::filesystem::path& data, const SavedDocument& before,
 }
 
 Result<void> begin_join(const std::filesystem::path& data, const SavedDocument& before,
-                        const cluster::ClusterState& cluster, bool needs_holds, core::WallTime now) {
+                        const cluster::ClusterState& cluster, core::WallTime now) {
   KADENZA_TRY(auto join, PendingJoin::load(data, cluster, now));
   // Only an interrupted attempt has the accounts of a cluster whose document it has moved away.
   if (before || !join || join->was_standalone) {
     if (!began_apart(data, before, cluster.cluster)) return {};
     KADENZA_TRY(join, PendingJoin::plan(data, before, cluster, now));
   }
-  KADENZA_TRY_VOID(check_can_take_library(cluster, needs_holds));
   if (join->accounts.users.entries().size() + cluster.users.entries().size() > cluster::kUsersMax) {
     return core::fail(core::Errc::kConflict,
                       core::message("user_limit_reached", "A cluster has at most {} users. Remove one first.",
@@ -171,13 +148,12 @@ distributed::enrolment::SaveDocument save_document_in(std::filesystem::path data
       const bool lived_apart = std::ranges::any_of(state.members.entries(), [&](const auto& member) {
         return member.first != cluster::key_of(self) && before->members.was_removed(member.first);
       });
-      const bool has_holds = state.feature_level() >= core::kHolds;
       if (state.merge(*before) && !state.members.was_removed(cluster::key_of(self))) {
         const std::string merged = state.encode();
         if (state.fits(merged)) return save(merged);
       }
       KADENZA_TRY_VOID(core::replace_file(data / kRejoinMarker, "", 0600));
-      if (lived_apart && has_holds) KADENZA_TRY_VOID(core::replace_file(data / kReunionMarker, "", 0600));
+      if (lived_apart) KADENZA_TRY_VOID(core::replace_file(data / kReunionMarker, "", 0600));
     }
     // They were issued for another library, or by a member that has been removed since.
     const auto invitations = data / services::accounts::kInvitationsFile;

@@ -54,8 +54,7 @@ bool began_apart(const std::filesystem::path& data, const SavedDocument& before,
 /// When `cluster` has accepted a node with a library: saves its PendingJoin if began_apart() holds. kConflict
 /// if the cluster cannot take the library, and then nothing has changed.
 core::Result<void> begin_join(const std::filesystem::path& data, const SavedDocument& before,
-                              const distributed::cluster::ClusterState& cluster, bool needs_holds,
-                              core::WallTime now);
+                              const distributed::cluster::ClusterState& cluster, core::WallTime now);
 
 /// kConflict if an interrupted join has left the folder without a cluster. A new one would lack its users.
 core::Result<void> check_not_joining(const std::filesystem::path& data);

@@ -4,10 +4,7 @@
 #include <algorithm>
 #include <optional>
 #include <system_error>
-#include <utility>
-#include <vector>
 
-#include "core/holds.hpp"
 #include "interface/join_view.hpp"
 #include "operations/joining/pending.hpp"
 #include "operations/storage/data_folder.hpp"
@@ -17,26 +14,6 @@
 #include "services/library/row_store.hpp"
 
 namespace kadenza::operations {
-namespace {
-
-core::Task<core::Result<bool>> has_holds_or_removals(services::library::RowStore& store) {
-  constexpr std::size_t kRowsPerRead = 100;
-  const auto counts = [](const core::Song& row) { return row.removed || core::Hold::of(row).has_value(); };
-  for (std::uint32_t shard = 0; shard < services::catalogue::kShards; ++shard) {
-    for (core::SongId after;;) {
-      KADENZA_CO_TRY(const auto versions, co_await store.versions(shard, after, kRowsPerRead));
-      if (versions.empty()) break;
-      after = versions.back().id;
-      std::vector<core::SongId> ids(versions.size());
-      std::ranges::transform(versions, ids.begin(), &services::catalogue::RowVersion::id);
-      KADENZA_CO_TRY(const auto rows, co_await store.rows(std::move(ids)));
-      if (std::ranges::any_of(rows, counts)) co_return true;
-    }
-  }
-  co_return false;
-}
-
-}  // namespace
 
 core::Task<core::Result<LibraryContents>> contents_of(services::library::LocalLibrary& library,
                                                       std::filesystem::path data) {
@@ -45,9 +22,8 @@ core::Task<core::Result<LibraryContents>> contents_of(services::library::LocalLi
   const std::optional<core::DocumentId> from_start;
   KADENZA_CO_TRY(const auto documents, co_await library.documents().page(from_start, 1));
   const bool has_rows = std::ranges::any_of(shards, [](const auto& shard) { return shard.count > 0; });
-  KADENZA_CO_TRY(const bool needs_holds, co_await has_holds_or_removals(library.rows()));
   co_return LibraryContents{totals.songs, totals.bytes,
-                            has_rows || !documents.empty() || has_audio_files(data), needs_holds};
+                            has_rows || !documents.empty() || has_audio_files(data)};
 }
 
 core::Result<bool> preview_join(const std::filesystem::path& data, const SavedDocument& before,

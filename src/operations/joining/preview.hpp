@@ -17,8 +17,7 @@ namespace kadenza::operations {
 
 struct LibraryContents {
   std::uint64_t songs = 0, bytes = 0;
-  bool is_used = false;      ///< it has any row, audio file or document
-  bool needs_holds = false;  ///< it has holds or removed songs
+  bool is_used = false;  ///< it has any row, audio file or document
 };
 core::Task<core::Result<LibraryContents>> contents_of(services::library::LocalLibrary& library,
                                                       std::filesystem::path data);

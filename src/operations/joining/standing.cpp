@@ -150,7 +150,6 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   if (!options.join) KADENZA_TRY_VOID(check_not_joining(data));
   asio::io_context io;
 
-  LibraryContents library;
   bool brings_library = false;
   enrolment::JoinCall call = [&](std::string address, core::Digest authority, std::string request,
                                  core::Deadline deadline) -> core::Task<Result<std::string>> {
@@ -162,7 +161,7 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
     v1::JoinReply reply;
     if (brings_library && answer && reply.ParseFromString(*answer)) {
       KADENZA_CO_TRY(const auto joined, distributed::cluster::ClusterState::decode(reply.document()));
-      KADENZA_CO_TRY_VOID(begin_join(data, saved, joined, library.needs_holds, clock.wall_now()));
+      KADENZA_CO_TRY_VOID(begin_join(data, saved, joined, clock.wall_now()));
     }
     if (answer && JoinToken::parse(*options.join)->kind == JoinToken::Kind::kSuccessor)
       KADENZA_CO_TRY_VOID(mark_as_successor(data));
@@ -181,7 +180,7 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
     return is_removed_issuer(saved, authority);
   };
   start.before_join = [&]() -> Result<void> {
-    KADENZA_TRY(library, contents());
+    KADENZA_TRY(const auto library, contents());
     KADENZA_TRY(brings_library, preview_join(data, saved, library));
     return {};
   };

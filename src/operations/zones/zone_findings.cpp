@@ -18,11 +18,11 @@ namespace {
 
 constexpr std::size_t kZoneNamesMax = 10;
 
-/// The storing nodes. The lists of names are cut at kZoneNamesMax.
+/// The storing nodes. The list of names is cut at kZoneNamesMax.
 struct Places {
   std::size_t nodes = 0;
   std::set<std::uint32_t> zones;
-  std::vector<std::string> uncounted, without_zone;
+  std::vector<std::string> uncounted;
 };
 
 Places places_of(const core::LibraryHealth& health) {
@@ -32,8 +32,6 @@ Places places_of(const core::LibraryHealth& health) {
     ++places.nodes;
     places.zones.insert(node.zone);
     if (!node.counted && places.uncounted.size() < kZoneNamesMax) places.uncounted.push_back(node.name);
-    if (node.zone == 0 && places.without_zone.size() < kZoneNamesMax)
-      places.without_zone.push_back(node.name);
   }
   return places;
 }
@@ -42,28 +40,18 @@ std::string node_list(const std::vector<std::string>& names) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
-core::Message why_in_one_zone(std::uint64_t songs, const Places& places) {
-  if (!places.without_zone.empty()) {
-    return core::message(
-        "songs_in_one_zone_old_nodes",
-        "Songs that are in one place only: {}. Upgrade these nodes, so that those in another "
-        "place can copy them: {}.",
-        songs, node_list(places.without_zone));
-  }
-  return core::message("songs_in_one_zone",
-                       "Songs that are in one place only, because the nodes elsewhere lack room: {}. "
-                       "Raise --capacity or free disk space on a node in another place, or add a node "
-                       "there. A node starts no such copy once 80 % of its capacity is used.",
-                       songs);
-}
-
 std::vector<Finding> one_zone_findings(const core::LibraryHealth& health, const Places& places) {
   const Topic topic{ProblemKind::kOneZone, "songs"};
   const auto remark = [](core::Message detail) {
     return std::vector<Finding>{{"zones", Finding::Severity::kOk, std::move(detail)}};
   };
   if (health.in_one_zone_without_room > 0) {
-    auto detail = why_in_one_zone(health.in_one_zone, places);
+    auto detail =
+        core::message("songs_in_one_zone",
+                      "Songs that are in one place only, because the nodes elsewhere lack room: {}. "
+                      "Raise --capacity or free disk space on a node in another place, or add a node "
+                      "there. A node starts no such copy once 80 % of its capacity is used.",
+                      health.in_one_zone);
     if (!places.uncounted.empty()) {
       detail = core::message("songs_in_one_zone_unchecked",
                              "{} Some of these songs may be on nodes that cannot be checked now: {}.", detail,
@@ -75,8 +63,7 @@ std::vector<Finding> one_zone_findings(const core::LibraryHealth& health, const 
     auto detail = core::message(
         "files_in_one_zone",
         "Other files, such as booklets and alternates, with known copies in one place only: {}. Raise "
-        "--capacity or free disk space on a node in another place, upgrade it if it is old, or add a node "
-        "there.",
+        "--capacity or free disk space on a node in another place, or add a node there.",
         health.files_in_one_zone);
     return {{"zones", Finding::Severity::kWarning, std::move(detail), topic}};
   }
@@ -100,7 +87,7 @@ std::vector<Finding> one_zone_findings(const core::LibraryHealth& health, const 
     if (!places.uncounted.empty()) findings.push_back(unknown_finding(topic));
     return findings;
   }
-  if (!places.without_zone.empty()) return {};
+  if (places.zones.contains(0)) return {};  // a member that has published no zone may be anywhere
   if (places.zones.size() == 1) {
     return remark(
         core::message("cluster_in_one_zone",

@@ -176,9 +176,9 @@ std::vector<core::BaseCount> new_counts(const MergeRun& run) {
 core::Task<core::Result<void>> merge_counts(MergeRun& run, std::vector<core::BaseCount> counts) {
   const auto count = counts.size();
   if (count == 0) co_return core::Result<void>();
-  if (run.dry_run) counts.clear();  // an empty list still checks the feature level
-  const auto written =
-      co_await run.listeners.add_base_counts(run.who, std::move(counts), run.deadline_for(count));
+  core::Result<void> written;
+  if (!run.dry_run)
+    written = co_await run.listeners.add_base_counts(run.who, std::move(counts), run.deadline_for(count));
   co_return run.settle(written, core::message("import_part_counts", "Play counts"), run.report.play_counts,
                        count);
 }

@@ -105,10 +105,9 @@ core::Task<core::Result<core::Playlist>> insert_songs(MergeRun& run, const core:
                                                  run.deadline());
 }
 
-/// As opposed to rules that only wait for an upgrade, or a failure of the cluster.
+/// As opposed to a failure of the cluster.
 bool cannot_express(const core::Error& error) {
-  const auto id = error.detail.id();
-  return id.starts_with("smart_") && !id.ends_with("_need_upgrade") &&
+  return error.detail.id().starts_with("smart_") &&
          (error.code == core::Errc::kInvalidArgument || error.code == core::Errc::kTooLarge);
 }
 

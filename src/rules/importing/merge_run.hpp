@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "core/message_ids.hpp"
 #include "rules/importing/lease.hpp"
 #include "rules/importing/merge.hpp"
 
@@ -64,8 +63,7 @@ struct MergeRun {
     }
     const core::Error& error = written.error();
     if (error.code != core::Errc::kInvalidArgument && error.code != core::Errc::kTooLarge &&
-        error.code != core::Errc::kConflict &&
-        !error.detail.is(core::message_ids::kSmartPlaylistsNeedUpgrade))
+        error.code != core::Errc::kConflict)
       return std::unexpected(error);
     report.skipped.push_back({std::move(name), error.detail});
     return {};

@@ -111,7 +111,7 @@ rules::ingest::Release read_release(const boost::json::object& object) {
   for (const auto& position : core::json_items(object, "positions")) {
     auto& track = release.tracks[static_cast<std::uint32_t>(as_number(position))];
     track.year = release.year;
-    if (tracks.empty()) continue;  // from an older node
+    if (tracks.empty()) continue;
     const auto& item = core::json_object(tracks.front());
     tracks = tracks.subspan(1);
     track = {core::json_text(item, "title"),

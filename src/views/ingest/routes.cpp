@@ -121,7 +121,6 @@ std::vector<Route> ingest_routes() {
   return {
       {verb::post, "/api/v1/uploads/inspect", Access::kUploader, post_inspect, {}},
       {verb::post, "/api/v1/uploads/plan", Access::kUploader, post_plan, {}},
-      // Routes of their own, since an older node would take a picture for the start of the audio.
       {verb::post, "/api/v1/uploads/songs", Access::kUploader, post_song, planned},
       {verb::put, "/api/v1/uploads/songs", Access::kUploader, post_song, with_artist},
       {verb::post, "/api/v1/uploads/check", Access::kUploader, post_check, {}},

@@ -16,7 +16,7 @@ std::vector<Route> ingest_routes();
 core::Task<Response> post_inspect(Environment& environment, Request& request);
 core::Task<Response> post_plan(Environment& environment, Request& request);
 
-/// The server's media reader. kNotFound if it has none, which is also how an older node answers these routes.
+/// The server's media reader. kNotFound if it has none.
 core::Result<rules::ingest::MediaReader*> media_reader(const Environment& environment);
 
 /// Whether sending the same bytes again would fail again.

@@ -8,7 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include <boost/json.hpp>
+
 #include "interface/run.hpp"
+#include "rules/ingest/file_roles.hpp"
 #include "support/scripted_server.hpp"
 #include "support/temporary_folder.hpp"
 
@@ -30,13 +33,45 @@ class Variable {
   std::optional<std::string> before_;
 };
 
-/// Answers as a node without a network to what commands ask beside the person's question.
+/// Finds nothing in any file. The body has a length of four bytes, a JSON header, and parts of the files.
+inline std::string empty_findings(const std::string& body) {
+  std::size_t length = 0;
+  for (const char byte : body.substr(0, 4)) length = 256 * length + static_cast<unsigned char>(byte);
+  const auto count = boost::json::parse(body.substr(4, length)).at("files").as_array().size();
+  boost::json::object answer;
+  answer["files"] = boost::json::array(count, boost::json::object());
+  return boost::json::serialize(answer);
+}
+
+/// Plans each audio file as it is.
+inline std::string plain_plan(const std::string& body) {
+  const auto files = boost::json::parse(body).at("files").as_array();
+  boost::json::array songs;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (rules::ingest::role_of(files[i].at("path").as_string()) == rules::ingest::FileRole::kAudio)
+      songs.push_back(boost::json::object{{"file", i}});
+  }
+  boost::json::object answer;
+  answer["songs"] = std::move(songs);
+  return boost::json::serialize(answer);
+}
+
+/// Answers as a node without a network to what commands ask beside the person's question. It closes each
+/// connection, because an upload plans on one while it sends on another, and the server takes one at a time.
 inline testing::ScriptedServer::Script lone_node(
     std::function<std::string(const testing::SeenRequest&)> answer) {
-  return testing::answering([answer = std::move(answer)](const testing::SeenRequest& request) {
+  const auto respond = [answer = std::move(answer)](const testing::SeenRequest& request) {
+    using testing::http_answer;
+    if (request.has("/api/v1/uploads/inspect ")) return http_answer("200 OK", empty_findings(request.body));
+    if (request.has("/api/v1/uploads/plan ")) return http_answer("200 OK", plain_plan(request.body));
     const bool unknown = request.has("/api/v1/network ") || request.has("/api/v1/uploads/");
-    return unknown ? testing::http_answer("404 Not Found", R"({"code":"not_found"})") : answer(request);
-  });
+    return unknown ? http_answer("404 Not Found", R"({"code":"not_found"})") : answer(request);
+  };
+  return [respond](testing::ScriptedServer::Socket& socket) {
+    std::string rest;
+    std::string response = respond(testing::read_request(socket, rest));
+    testing::send_text(socket, response.insert(response.find("\r\n"), "\r\nConnection: close"));
+  };
 }
 
 /// What a run of the program wrote, and with what it ended.

@@ -7,7 +7,6 @@
 
 #include <gtest/gtest.h>
 
-#include "core/features.hpp"
 #include "core/replace_file.hpp"
 #include "support/temporary_folder.hpp"
 #include "unit/distributed/domain/fixture.hpp"
@@ -27,9 +26,7 @@ class PendingJoinTest : public ::testing::Test {
     other_.cluster.bytes.fill(2);
   }
 
-  core::Result<void> begin(bool needs_holds = false) {
-    return begin_join(folder_.path(), own_, other_, needs_holds, kStart);
-  }
+  core::Result<void> begin() { return begin_join(folder_.path(), own_, other_, kStart); }
   core::Result<std::optional<PendingJoin>> load() {
     return PendingJoin::load(folder_.path(), other_, kStart);
   }
@@ -45,7 +42,7 @@ TEST_F(PendingJoinTest, AnInterruptedJoinBlocksAPlainStartAndKeepsItsAccounts) {
   EXPECT_FALSE(check_not_joining(folder_.path()));
 
   other_.cluster.bytes.fill(3);
-  ASSERT_TRUE(begin_join(folder_.path(), std::nullopt, other_, false, kStart));
+  ASSERT_TRUE(begin_join(folder_.path(), std::nullopt, other_, kStart));
   const PendingJoin join = load().value().value();
   EXPECT_EQ(join.accounts.cluster, other_.cluster);
   EXPECT_NE(join.accounts.users.find("admin"), nullptr);
@@ -57,19 +54,6 @@ TEST_F(PendingJoinTest, RejoiningTheSameClusterBringsNoAccounts) {
   other_.cluster = own_.cluster;
   ASSERT_TRUE(begin());
   EXPECT_FALSE(load().value());
-}
-
-TEST_F(PendingJoinTest, HoldsNeedEveryMemberUpgraded) {
-  distributed::cluster::MemberRecord older;
-  older.name = "attic";
-  older.http_urls = {"http://127.0.0.1:1"};
-  older.feature_level = core::kHolds - 1;
-  other_.members.put(distributed::cluster::key_of(distributed::domain::node(2)), older.encode(), {1, 2});
-  const auto refused = begin(true);
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().detail.id(), "join_needs_upgrade");
-  EXPECT_FALSE(exists(marker_));
-  EXPECT_TRUE(begin(false));
 }
 
 TEST_F(PendingJoinTest, TheEmptyMarkerOfEarlierReleasesIsPlannedAndSaved) {

@@ -63,7 +63,7 @@ TEST(ZoneFindings, OneZoneIsARemarkAndLackOfRoomAnAlert) {
   EXPECT_EQ(remark.detail.id(), "cluster_in_one_zone");
   EXPECT_FALSE(remark.is_problem());
   EXPECT_TRUE(zone_findings(health_in_zones({1})).empty());
-  EXPECT_TRUE(zone_findings(health_in_zones({1, 1, 0})).empty()) << "an older release may be anywhere";
+  EXPECT_TRUE(zone_findings(health_in_zones({1, 1, 0})).empty()) << "a member without a zone may be anywhere";
 
   auto health = health_in_zones({1, 1, 1, 2});
   EXPECT_EQ(zone_findings(health).at(0).detail.id(), "songs_in_two_zones");

@@ -17,7 +17,6 @@
 #include <gtest/gtest.h>
 
 #include "core/date_added.hpp"
-#include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/system_timers.hpp"
 #include "rules/importing/own_formats.hpp"
@@ -64,8 +63,7 @@ class ImportMerge : public testing::LocalLibraryTest<core::SystemClock> {
   ImportMerge() {
     open();
     store_.emplace(library_->documents(), clock_, 1);
-    listeners_.emplace(
-        StoredListeners::Dependencies{*store_, *library_, clock_, random_, {}, [this] { return level_; }});
+    listeners_.emplace(StoredListeners::Dependencies{*store_, *library_, clock_, random_, {}});
   }
 
   template <class T>
@@ -185,7 +183,6 @@ class ImportMerge : public testing::LocalLibraryTest<core::SystemClock> {
   }
 
   core::Principal who_{"admin", core::Role::kAdmin};
-  core::FeatureLevel level_ = core::kFeatureLevel;
   Report report_;
   core::SystemTimers timers_;
   core::SeededRandom random_{1};
@@ -229,17 +226,6 @@ TEST_F(ImportMerge, AListenerSetsNoDatesAndAddsNoStations) {
   EXPECT_EQ(run(data), expected);
   EXPECT_THAT(report_.skipped, IsEmpty());
   EXPECT_GT(added(data.entries[0]), kLongAgo);
-}
-
-TEST_F(ImportMerge, SkipsWhatTheFeatureLevelLacksAndAddsItAfterTheUpgrade) {
-  auto [data, expected] = everything();
-  level_ = core::kImportedHistory - 1;
-  expected.erase("play_counts");
-  expected.erase("smart_playlists");
-  EXPECT_EQ(run(data), expected);
-  EXPECT_EQ(report_.skipped.size(), 2U);
-  level_ = core::kImportedHistory;
-  EXPECT_EQ(run(data), (Counts{{"play_counts", 1}, {"smart_playlists", 1}}));
 }
 
 TEST_F(ImportMerge, StarsSongsAlbumsAndArtistsWithTheirDates) {
