@@ -71,7 +71,7 @@ struct NetworkPath {
 
 /// Whether other members can open a connection to a node.
 enum class Reachability : std::uint8_t {
-  kUnknown,  ///< no member has dialled back yet, or the node runs an older release
+  kUnknown,  ///< no member has dialled back yet
   kReachable,
   kUnreachable,  ///< behind NAT or a firewall; it needs a relay
 };

@@ -12,7 +12,6 @@
 #include "core/await_on.hpp"
 #include "core/blocking.hpp"
 #include "core/disk_id.hpp"
-#include "core/features.hpp"
 #include "distributed/peers/reach.hpp"
 #include "distributed/repair/lanes.hpp"
 #include "distributed/zones/zones.hpp"
@@ -93,16 +92,12 @@ core::Task<core::Result<ClusterHealth::NodeInventory>> ClusterHealth::fetch_inve
 
 core::Task<ClusterHealth::NodeInventory> ClusterHealth::list_member(const cluster::Member& member) {
   if (member.id == parts_.document.self()) co_return co_await services::library::own_inventory(parts_.songs);
-  NodeInventory unlisted;
   const core::Deadline deadline = parts_.clock.now() + kOnlineTimeout;
   const auto contact = co_await peers::reach(parts_.peers, parts_.find_contact, member.id, deadline);
-  if (!contact) co_return unlisted;
+  if (!contact) co_return NodeInventory();
   auto listed = co_await fetch_inventory(*contact);
   if (listed) co_return std::move(*listed);
-  // The release that added the method is the first to support this level.
-  if (member.record.feature_level < core::kPartitionTolerance)
-    unlisted.node.status = core::NodeHealth::Status::kOutdated;
-  co_return unlisted;
+  co_return NodeInventory();
 }
 
 core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_members(bool with_own_copies) {

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
-#include "core/features.hpp"
 #include "core/log.hpp"
 #include "distributed/cluster/quorum_change.hpp"
 #include "distributed/zones/zones.hpp"
@@ -81,10 +80,8 @@ core::Message quorum_advice(core::Message refusal, const cluster::View& view,
   }
   if (online == 0 || online >= view.settings.write_quorum)
     return core::message("start_offline_nodes", "{}. Offline: {}. Start the missing nodes", refusal, names);
-  if (view.feature_level >= core::kHolds) {
-    refusal = core::message("upload_unreplicated_hint",
-                            "{}, or now with “kadenza upload --allow-unreplicated”", refusal);
-  }
+  refusal = core::message("upload_unreplicated_hint", "{}, or now with “kadenza upload --allow-unreplicated”",
+                          refusal);
   return core::message("start_nodes_or_lower_quorum",
                        "{}. Offline: {}. Start the missing nodes, or accept uploads with fewer copies: "
                        "kadenza cluster replication --write-quorum {}",

@@ -11,7 +11,6 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
-#include "core/features.hpp"
 #include "core/json_getters.hpp"
 #include "distributed/cluster/quorum_change.hpp"
 
@@ -52,7 +51,6 @@ core::Task<core::Result<boost::json::value>> run_replication(ReplicationCommandP
   KADENZA_CO_TRY(request.write_quorum, count_param(params, "write_quorum"));
   request.confirmed = core::json_flag(params, "confirmed");
   if (request.replicas || request.write_quorum) {
-    KADENZA_CO_TRY_VOID(parts.document.view()->require_level(core::kExtensibleFormats));
     auto write = [document = &parts.document, request] {
       return document->write(cluster::change_quorums(request));
     };

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "cluster.pb.h"
-#include "core/features.hpp"
 #include "core/users.hpp"
 
 namespace kadenza::distributed::cluster {
@@ -167,7 +166,6 @@ core::Result<void> end_all_credentials(const ClusterState& now, crdt::Stamp stam
     delta.app_passwords.remove(key, revoking(entry, stamp));
     delta.app_passwords.put(revocation_key(key), "", revoking(entry, stamp));
   }
-  if (now.feature_level() < core::kPartitionTolerance) return {};
   for (const auto& [account, entry] : now.users.entries())
     delta.settings.put(sessions_ended_key(account), "", stamp);
   return {};
@@ -205,7 +203,6 @@ void prune_account_entries(ClusterState& state) {
 
 void revoke_stale_credentials(const ClusterState& local, ClusterState& incoming, crdt::Stamp stamp,
                               core::WallTime now) {
-  if (local.feature_level() < core::kPartitionTolerance) return;
   end_stale_sessions(local, incoming, stamp, now);
   revoke_stale_app_passwords(local, incoming, stamp, now);
 }

@@ -13,10 +13,10 @@
 /// The entries of an account in the cluster document, and how revocations stay final in bounded space
 /// (docs/design/decisions/accounts.md). `account` is a key of ClusterState::users. Pure.
 ///
-/// From feature level 3 no revocation expires, and only the newest are kept. A node that has seen a
-/// credential's revocation therefore either still has it, or has a full set of newer ones. In the second case
-/// it revokes any credential that is new to it but older than that set. So it never accepts the credential
-/// again, while those that it already holds stay valid however many others are revoked.
+/// No revocation expires, and only the newest are kept. A node that has seen a credential's revocation
+/// therefore either still has it, or has a full set of newer ones. In the second case it revokes any
+/// credential that is new to it but older than that set. So it never accepts the credential again, while
+/// those that it already holds stay valid however many others are revoked.
 namespace kadenza::distributed::cluster {
 
 inline constexpr std::size_t kRevokedAppPasswordsMax = 4096;
@@ -44,11 +44,12 @@ std::uint64_t session_epoch(const ClusterState& state, std::string_view account)
 /// Whether the entry at sessions_ended_key() ends this session.
 bool is_before_epoch(const ClusterState& state, std::string_view token, const SessionRecord& session);
 
-/// The node that opened the session, or for one of an older release the node that has last `written` it. The
-/// session ends with that node's removal: its operator can sign in as anybody, and sees the tokens.
+/// The node that opened the session, or for one that an earlier release stored the node that has last
+/// `written` it. The session ends with that node's removal: its operator can sign in as anybody, and sees the
+/// tokens.
 crdt::Writer issuer_of(const SessionRecord& session, crdt::Stamp written);
 std::set<crdt::Writer> removed_issuers(const ClusterState& state);
-/// Writes the end of that node's known sessions into `delta`, for older releases, which know no issuers.
+/// Writes the end of that node's known sessions into `delta`.
 void end_sessions_of_issuer(const ClusterState& now, crdt::Writer issuer, crdt::Stamp stamp,
                             ClusterState& delta);
 
@@ -58,9 +59,9 @@ core::Result<void> end_all_credentials(const ClusterState& now, crdt::Stamp stam
 /// Changes with each end_all_credentials(); 0 before the first.
 std::uint64_t credential_epoch(const ClusterState& state);
 
-/// For level 8: drops the entries of invitations that have expired.
+/// Drops the entries of invitations that have expired.
 void prune_invitations(ClusterState& state, core::WallTime today);
-/// For level 3: drops the entries of removed accounts and revoked app passwords, and the oldest revocations.
+/// Drops the entries of removed accounts and revoked app passwords, and the oldest revocations.
 void prune_account_entries(ClusterState& state);
 /// Before `incoming` is merged into `local`: revokes in it what `local` may have revoked and since dropped.
 void revoke_stale_credentials(const ClusterState& local, ClusterState& incoming, crdt::Stamp stamp,

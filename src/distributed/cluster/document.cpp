@@ -34,7 +34,7 @@ std::string note_key(const core::NodeId& id, MemberNote note) {
   return kPrefixes.at(static_cast<std::size_t>(note)) + id.text();
 }
 
-/// The note lists milliseconds, separated by spaces. Older nodes read only the first, or leave it empty.
+/// The note lists milliseconds, separated by spaces. Earlier releases stored it empty.
 std::vector<core::WallTime> read_absences(const crdt::LwwMap& settings, const core::NodeId& id) {
   std::vector<core::WallTime> absences;
   const auto entry = settings.entries().find(note_key(id, MemberNote::kAbsence));
@@ -73,6 +73,14 @@ std::unexpected<core::Error> full() {
           kDocumentBytesMax));
 }
 
+/// Every node uses the same stamp, so nodes that are upgraded together still have equal documents.
+void raise_to_own_level(ClusterState& state) {
+  if (state.feature_level() >= core::kFeatureLevel) return;
+  ClusterState raised = state;
+  raised.raise_feature_level(core::kFeatureLevel, {.time = 1, .writer = 1});
+  if (raised.fits(raised.encode())) state = std::move(raised);
+}
+
 }  // namespace
 
 std::size_t View::active_members(const core::NodeId& self) const {
@@ -85,26 +93,6 @@ std::size_t View::active_members(const core::NodeId& self) const {
 const Member* View::find(const core::NodeId& id) const {
   const auto found = std::ranges::lower_bound(members, id, {}, &Member::id);
   return found != members.end() && found->id == id ? &*found : nullptr;
-}
-
-core::FeatureLevel View::supported_level() const {
-  if (members.empty()) return feature_level;
-  core::FeatureLevel lowest = core::kFeatureLevel;
-  for (const Member& member : members) lowest = std::min(lowest, member.record.feature_level);
-  return lowest;
-}
-
-Result<void> View::require_level(core::FeatureLevel level) const {
-  if (std::max(feature_level, supported_level()) >= level) return {};
-  std::vector<std::string> behind;
-  for (const Member& member : members) {
-    if (member.record.feature_level < level) behind.push_back(member.record.name);
-  }
-  return core::fail(
-      Errc::kConflict,
-      core::message("feature_level_required",
-                    "This needs feature level {} on every node. Upgrade or remove these nodes first: {}.",
-                    level, fmt::join(behind, ", ")));
 }
 
 ClusterDocument::ClusterDocument(Options options, ClusterState state)
@@ -137,6 +125,7 @@ Result<std::unique_ptr<ClusterDocument>> ClusterDocument::open(Options options, 
                                                      "supports only level {}. Upgrade Kadenza on this node.",
                                                      state.feature_level(), core::kFeatureLevel));
   }
+  raise_to_own_level(state);  // not by write(), which a full disk would undo
   std::unique_ptr<ClusterDocument> document(new ClusterDocument(std::move(options), std::move(state)));
   // A node on a full disk must still start; the file and its journal stay as they were.
   if (auto saved = document->save(); !saved && saved.error().code != Errc::kNoSpace)

@@ -79,10 +79,6 @@ struct View {
   std::size_t active_members(const core::NodeId& self) const;
   /// Null for a node that is no member.
   const Member* find(const core::NodeId& id) const;
-  /// The highest level that every member has announced, offline ones included.
-  core::FeatureLevel supported_level() const;
-  /// kConflict, naming the nodes to upgrade or remove, while the cluster is below `level`.
-  core::Result<void> require_level(core::FeatureLevel level) const;
 };
 
 /// This node's copy of the cluster document (docs/reference/formats/cluster.md). Thread-safe: writers come
@@ -102,7 +98,8 @@ class ClusterDocument {
   /// The document of a new cluster. kInvalidArgument for settings that do not fit together.
   static core::Result<std::unique_ptr<ClusterDocument>> create(Options options, core::Digest cluster,
                                                                const Settings& settings);
-  /// One that was saved, or got from another node on joining (which is saved first). kCorrupted, kTooLarge.
+  /// One that was saved, or got from another node on joining (which is saved first). One of an earlier
+  /// release is raised to core::kFeatureLevel. kCorrupted, kTooLarge; kConflict for one above that level.
   static core::Result<std::unique_ptr<ClusterDocument>> open(Options options, std::string_view bytes);
 
   const core::NodeId& self() const noexcept { return options_.self; }

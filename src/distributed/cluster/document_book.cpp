@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "cluster.pb.h"
-#include "core/features.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
@@ -32,15 +31,9 @@ using services::accounts::UserChange;
 
 namespace {
 
-/// Before a disabled user's hash, as in /etc/shadow, for nodes of level 1, which know no disabled users.
+/// Earlier releases stored it before a disabled user's hash, as in /etc/shadow.
 constexpr char kLocked = '!';
 constexpr std::size_t kAppPasswordsMax = 8192;
-/// Below level 3 all revocations are kept, so one user must not be able to fill the document with them.
-constexpr std::size_t kAppPasswordRecordsPerUserMax = 1024;
-
-bool has_account_keys(const ClusterState& state) {
-  return state.feature_level() >= core::kPartitionTolerance;
-}
 
 /// The user's app passwords and revocations, with tombstones.
 auto app_password_records(const ClusterState& state, std::string_view user) {
@@ -115,12 +108,6 @@ Result<std::string> known_account(const View& view, std::string_view user) {
   return std::move(*account);
 }
 
-/// This ends the user's sessions.
-void put_password(ClusterState& delta, std::string_view account, const std::string& hash, bool locked,
-                  crdt::Stamp stamp) {
-  delta.users.put(account, locked ? kLocked + hash : hash, stamp);
-}
-
 /// Later than `replaced`, even if that came from a clock that ran ahead.
 crdt::Stamp after(crdt::Stamp replaced, crdt::Stamp stamp) {
   return {std::max(stamp.time, replaced.time + 1), stamp.writer};
@@ -138,19 +125,11 @@ void end_sessions(const View& view, ClusterState& delta, std::string_view accoun
     if (session.account == account && key_of(token) != kept)
       end_session(view.state, delta, key_of(token), stamp);
   }
-  if (has_account_keys(view.state)) delta.settings.put(sessions_ended_key(account), std::string(kept), stamp);
-}
-
-/// Below level 3 only a new stamp on the password ends the sessions that this node has not heard of. It is
-/// the smallest possible, so that a password change which this node has missed still wins.
-void restamp_password(const View& view, ClusterState& delta, const std::string& account, bool locked,
-                      crdt::Writer writer) {
-  const crdt::Stamp stamp{view.users.at(account).password.time + 1, writer};
-  put_password(delta, account, stored_user(view, account).password_hash, locked, stamp);
+  delta.settings.put(sessions_ended_key(account), std::string(kept), stamp);
 }
 
 void put_user(ClusterState& delta, std::string_view account, const StoredUser& user, crdt::Stamp stamp) {
-  put_password(delta, account, user.password_hash, false, stamp);
+  delta.users.put(account, user.password_hash, stamp);
   delta.roles.put(account, encode_role(user.role), stamp);
   if (user.disabled) delta.settings.put(disabled_key(account), "", stamp);
   for (const auto& [field, value] : user.profile)
@@ -203,27 +182,16 @@ Result<void> check_not_retired(const ClusterState& state, std::string_view name)
   return {};
 }
 
-Result<void> check_app_password_space(const ClusterState& state, std::string_view account) {
-  const auto count = [live_only = has_account_keys(state)](const auto& records) {
-    return static_cast<std::size_t>(std::ranges::count_if(records, [&](const auto& record) {
-      return record.second.value && !(live_only && record.first.ends_with('\0'));
-    }));
-  };
-  const bool full = count(state.app_passwords.entries()) >= kAppPasswordsMax;
-  if (!full && count(app_password_records(state, account)) < kAppPasswordRecordsPerUserMax) return {};
-  if (has_account_keys(state)) {
-    return core::fail(
-        Errc::kNoSpace,
-        core::message("cluster_app_password_limit_reached",
-                      "A cluster can have at most {} app passwords. Revoke some that are not in use.",
-                      kAppPasswordsMax));
-  }
+Result<void> check_app_password_space(const ClusterState& state) {
+  const auto live = std::ranges::count_if(state.app_passwords.entries(), [](const auto& record) {
+    return record.second.value && !record.first.ends_with('\0');
+  });
+  if (std::cmp_less(live, kAppPasswordsMax)) return {};
   return core::fail(
       Errc::kNoSpace,
-      core::message("app_password_records_full",
-                    "Until every node is upgraded, a cluster records at most {} app passwords, and {} "
-                    "per user, including revoked ones. Upgrade or remove the older nodes.",
-                    kAppPasswordsMax, kAppPasswordRecordsPerUserMax));
+      core::message("cluster_app_password_limit_reached",
+                    "A cluster can have at most {} app passwords. Revoke some that are not in use.",
+                    kAppPasswordsMax));
 }
 
 }  // namespace
@@ -278,7 +246,7 @@ Result<StoredUser> DocumentBook::add_user(StoredUser user) {
     // lost the document get their data back.
     const bool alone = now.users.entries().empty() ||
                        (now.members.entries().size() == 1 && document_.is_member(document_.self()));
-    user.account_id = has_account_keys(now) && !alone ? new_account_id(stamp) : "";
+    user.account_id = alone ? "" : new_account_id(stamp);
     if (core::planted(core::PlantedBug::kAccountIsItsName)) user.account_id.clear();
     put_user(delta, user.key(), user, stamp);
     return {};
@@ -294,7 +262,6 @@ Result<void> DocumentBook::update_user(std::string_view name, const UserChange& 
         KADENZA_TRY(const std::string account, known_account(*view, name));
         const bool was_disabled = stored_user(*view, account).disabled;
         const bool disabled = wanted.disabled.value_or(was_disabled);
-        const bool locked = disabled && now.feature_level() < core::kExtensibleFormats;
         if (core::planted(core::PlantedBug::kUnchangedNotWritten) &&
             (wanted.role == now.role_of(account) || wanted.disabled == was_disabled))
           return {};
@@ -304,30 +271,19 @@ Result<void> DocumentBook::update_user(std::string_view name, const UserChange& 
         for (const auto& [field, value] : wanted.profile)
           delta.settings.put(profile_key(field, account), value, stamp);
         // Enabling ends sessions too: a node that had missed the disabling may have opened some.
-        const bool ends_sessions = wanted.disabled && (disabled || was_disabled);
-        if (ends_sessions) end_sessions(*view, delta, account, {}, stamp);
-        if (wanted.password_hash) {
-          put_password(delta, account, *wanted.password_hash, locked, stamp);
-        } else if (wanted.disabled && !has_account_keys(now) &&
-                   (ends_sessions || now.users.find(account)->starts_with(kLocked))) {
-          restamp_password(*view, delta, account, locked, stamp.writer);
-        }
+        if (wanted.disabled && (disabled || was_disabled)) end_sessions(*view, delta, account, {}, stamp);
+        // The new stamp ends the user's sessions.
+        if (wanted.password_hash) delta.users.put(account, *wanted.password_hash, stamp);
         return {};
       });
 }
 
 Result<void> DocumentBook::remove_user(std::string_view name) {
-  return document_.write(
-      [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-        KADENZA_TRY(const std::string account, known_account(*document_.view(), name));
-        delta.users.remove(account, stamp);
-        if (has_account_keys(now)) return {};  // pruning drops the account's other entries
-        delta.roles.remove(account, stamp);
-        if (now.settings.find(disabled_key(account))) delta.settings.remove(disabled_key(account), stamp);
-        for (const auto& [key, entry] : app_password_records(now, account))
-          delta.app_passwords.remove(key, stamp);
-        return {};
-      });
+  return document_.write([&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    KADENZA_TRY(const std::string account, known_account(*document_.view(), name));
+    delta.users.remove(account, stamp);  // pruning drops the account's other entries
+    return {};
+  });
 }
 
 std::optional<Sessions::Check> DocumentBook::check(std::string_view token, const core::Digest& hash,
@@ -445,7 +401,7 @@ Result<void> DocumentBook::add_app_password(std::string_view user, core::AppPass
   return document_.write(
       [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
         KADENZA_TRY(const std::string account, known_account(*document_.view(), user));
-        KADENZA_TRY_VOID(check_app_password_space(now, account));
+        KADENZA_TRY_VOID(check_app_password_space(now));
         put_app_password(delta, *keys_, account, password, stamp);
         return {};
       });

@@ -12,7 +12,6 @@
 
 #include "core/await_tuple.hpp"
 #include "core/blocking.hpp"
-#include "core/features.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/cluster_methods.hpp"
@@ -73,16 +72,6 @@ void ClusterExchange::observe(const core::NodeId& member, const v1::NodeStatus& 
   monitor_.observe(member, core::WallTime(wall), status.instance(), status.location());
 }
 
-/// A node that sends no status is of level 1, and would refuse the whole document for one future stamp.
-std::string ClusterExchange::state_for(const View& view, bool sends_status) const {
-  const core::WallTime limit = parts_.clock.wall_now() + crdt::kClockSkewMax / 2;
-  if (sends_status || view.newest.wall() <= limit) return view.bytes;
-  auto state = ClusterState::decode(view.bytes);
-  if (!state) return view.bytes;
-  state->drop_after(limit);
-  return state->encode();
-}
-
 void ClusterExchange::serve(peers::Handlers& handlers) {
   handlers.add<v1::ExchangeRequest>([this](peers::Caller caller, v1::ExchangeRequest request) {
     return answer(caller.id, std::move(request));
@@ -104,9 +93,7 @@ Task<Result<v1::ExchangeReply>> ClusterExchange::answer(core::NodeId caller, v1:
   v1::ExchangeReply reply;
   reply.set_digest(std::string(key_of(view->digest)));
   const bool differs = !request.digest().empty() && request.digest() != reply.digest();
-  if (differs && !request.compare_buckets()) {
-    reply.set_state(state_for(*view, request.has_status()));
-  } else if (differs || !request.wanted_buckets().empty()) {
+  if (differs || !request.wanted_buckets().empty()) {
     ClusterState::Buckets wanted;
     for (const std::uint32_t bucket : request.wanted_buckets()) wanted.set(bucket % wanted.size());
     auto fill = [view, wanted, reply]() mutable -> Result<v1::ExchangeReply> {
@@ -193,18 +180,14 @@ Task<bool> ClusterExchange::replicate() {
 }
 
 Task<std::size_t> ClusterExchange::flood(v1::ExchangeRequest request, core::Duration timeout) {
-  // Nodes of level 1 do not forward, so the writer sends to everybody.
-  const bool forwarded = parts_.document.view()->feature_level >= core::kExtensibleFormats;
-  auto targets = forwarded || !request.informed().empty() ? neighbours() : parts_.contacts();
+  auto targets = neighbours();
   std::ranges::copy(subscribers(), std::back_inserter(targets));
   std::erase_if(targets, [&](const kademlia::Contact& target) {
     return std::ranges::find(request.informed(), key_of(target.id)) != request.informed().end();
   });
   if (request.informed_size() > kInformedMax) request.clear_informed();
-  if (forwarded) {
-    request.add_informed(std::string(key_of(parts_.document.self())));
-    for (const auto& target : targets) request.add_informed(std::string(key_of(target.id)));
-  }
+  request.add_informed(std::string(key_of(parts_.document.self())));
+  for (const auto& target : targets) request.add_informed(std::string(key_of(target.id)));
   std::vector<Task<Result<void>>> pushes;
   for (const auto& target : targets) pushes.push_back(push(target, request, timeout));
   const auto taken = co_await run_all(std::move(pushes));
@@ -240,34 +223,18 @@ Task<Result<void>> ClusterExchange::push(kademlia::Contact member, v1::ExchangeR
 }
 
 Task<Result<void>> ClusterExchange::compare_with(kademlia::Contact member) {
-  auto mine = parts_.document.view();
   v1::ExchangeRequest ask;
-  ask.set_digest(std::string(key_of(mine->digest)));
+  ask.set_digest(std::string(key_of(parts_.document.view()->digest)));
   ask.set_compare_buckets(true);
   describe(*ask.mutable_status());
   auto reply =
       co_await peers::call(parts_.peers, member, std::move(ask), parts_.clock.now() + parts_.patience);
   if (!reply) co_return std::unexpected(std::move(reply).error());
-  if (reply->has_status()) observe(member.id, reply->status());
+  observe(member.id, reply->status());
   if (!reply->twin().empty()) monitor_.report_twin(parts_.document.self(), parts_.location, reply->twin());
-  if (!reply->bucket_digests().empty()) {
-    std::vector<std::uint64_t> digests(reply->bucket_digests().begin(), reply->bucket_digests().end());
-    co_return co_await exchange_buckets(member, std::move(digests));
-  }
-  if (reply->state().empty()) co_return Result<void>();
-  const std::string theirs = reply->digest();
-  KADENZA_CO_TRY_VOID(co_await take(std::move(*reply->mutable_state())));
-  mine = parts_.document.view();
-  if (theirs == key_of(mine->digest)) co_return Result<void>();
-  v1::ExchangeRequest give;
-  give.set_state(state_for(*mine, reply->has_status()));
-  const bool whole = give.state().size() == mine->bytes.size();
-  auto given =
-      co_await peers::call(parts_.peers, member, std::move(give), parts_.clock.now() + parts_.patience);
-  if (!given) co_return std::unexpected(std::move(given).error());
-  if (!whole)
-    co_return core::fail(Errc::kUnavailable, "the node rejects changes with timestamps ahead of its clock");
-  co_return Result<void>();
+  if (reply->bucket_digests().empty()) co_return Result<void>();
+  std::vector<std::uint64_t> digests(reply->bucket_digests().begin(), reply->bucket_digests().end());
+  co_return co_await exchange_buckets(member, std::move(digests));
 }
 
 /// Sends and fetches only the buckets that differ.

@@ -97,7 +97,6 @@ class ClusterExchange {
   std::vector<kademlia::Contact> subscribers();
   void describe(v1::NodeStatus& status) const;
   void observe(const core::NodeId& member, const v1::NodeStatus& status);
-  std::string state_for(const View& view, bool sends_status) const;
 
   const Parts parts_;
   PeerMonitor monitor_;

@@ -25,8 +25,7 @@ struct QuorumRequest {
 core::Result<Settings> changed_settings(const Settings& now, const QuorumRequest& request);
 bool is_lowered(const Settings& from, const Settings& to);
 
-/// Errors as changed_settings(); kConflict for lowering without confirmation. The caller checks the feature
-/// level.
+/// Errors as changed_settings(); kConflict for lowering without confirmation.
 ClusterDocument::Write change_quorums(QuorumRequest request);
 /// Ends the change, unless a later one has replaced it.
 ClusterDocument::Write finish_quorum_change(std::string change);

@@ -13,7 +13,6 @@
 #include <google/protobuf/unknown_field_set.h>
 
 #include "cluster.pb.h"
-#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
 #include "distributed/kademlia/distance.hpp"
@@ -283,12 +282,8 @@ void ClusterState::prune(core::WallTime now) {
   for (const std::string& token : ended) sessions.drop(token);
 
   sessions.forget_removals_beyond(kEndedSessionsMax);
-  if (feature_level() >= core::kHolds) prune_invitations(*this, today);
-  if (feature_level() >= core::kPartitionTolerance) return prune_account_entries(*this);
-  // Older nodes drop these. Keeping them here would make every comparison with such a node differ.
-  const core::WallTime forgotten = today - kMemory;
-  sessions.forget_removals(forgotten);
-  for (const auto part : kLwwParts) (this->*part).forget_removals(forgotten);
+  prune_invitations(*this, today);
+  prune_account_entries(*this);
 }
 
 std::array<std::uint64_t, ClusterState::kBuckets> ClusterState::bucket_digests() const {
@@ -354,7 +349,6 @@ bool ClusterState::fits(std::string_view encoded) const {
 }
 
 Result<void> ClusterState::check_entries() const {
-  // Not the higher limits of a document's fields: nodes of 0.5.0 would refuse the whole cluster document.
   const auto key_fits = [](const auto& entry) { return entry.first.size() <= crdt::kKeyBytesMax; };
   const auto entry_fits = [&](const auto& entry) {
     return key_fits(entry) && (!entry.second.value || entry.second.value->size() <= crdt::kValueBytesMax);

@@ -27,8 +27,6 @@ inline constexpr std::size_t kDocumentBytesMax = 3'500'000;
 inline constexpr std::size_t kMembersMax = 1024;        ///< removed ones do not count
 inline constexpr std::size_t kUsersMax = 2048;          ///< likewise
 inline constexpr std::size_t kEndedSessionsMax = 8192;  ///< log-outs that are remembered
-/// How long tombstones are kept below feature level 3, as the older nodes do.
-inline constexpr std::chrono::days kMemory{90};
 
 /// An enrolled node.
 struct MemberRecord {
@@ -116,7 +114,7 @@ struct ClusterState {
   std::string encode() const;
   /// Whether decode() takes back what it was encoded to: a node that saved more could not start again.
   bool fits(std::string_view encoded) const;
-  /// Fails unless nodes of every release can read each entry of this delta.
+  /// Fails unless each entry of this delta is well-formed and within the limits of names and values.
   core::Result<void> check_entries() const;
   /// kCorrupted, kTooLarge.
   static core::Result<ClusterState> decode(std::string_view bytes);

@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "core/blocking.hpp"
-#include "core/features.hpp"
 #include "distributed/cluster/operators.hpp"
 #include "distributed/connectivity/successor_search.hpp"
 #include "distributed/peers/node_methods.hpp"
@@ -53,7 +52,6 @@ core::Result<Admission::Terms> Admission::friend_terms(const std::string& name) 
                       "name, or first use “kadenza account role” or “kadenza account enable”.",
                       name));
   }
-  KADENZA_TRY_VOID(parts_.document.view()->require_level(core::kPartitionTolerance));
   const auto users = parts_.accounts->users();
   KADENZA_TRY_VOID(services::accounts::check_name_free(name, users));
   if (users.size() >= cluster::kUsersMax) {

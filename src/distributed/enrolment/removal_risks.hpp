@@ -23,8 +23,8 @@ struct RemovalFacts {
   std::map<core::NodeId, std::uint64_t> online;
   core::Result<core::SongSet> songs;  ///< those that no other online member can read
   std::uint64_t held_files = 0;       ///< likewise
-  /// The web authority of this node's HTTPS certificate, if `member` created it. Level 1 publishes
-  /// none.
+  /// The web authority of this node's HTTPS certificate, if `member` created it. The cluster document
+  /// may lack it.
   std::optional<core::Digest> web_root;
 };
 

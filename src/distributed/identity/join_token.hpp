@@ -25,7 +25,6 @@ struct JoinToken {
   static constexpr std::size_t kAddressesMax = 8;
   static constexpr std::size_t kAddressBytesMax = 255;
   using Secret = std::array<std::uint8_t, 16>;
-  /// Older releases take only plain tokens.
   enum class Kind : std::uint8_t { kPlain, kFriend, kSuccessor };
 
   core::Digest authority;              ///< fingerprint of the issuer's authority

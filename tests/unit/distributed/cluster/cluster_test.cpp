@@ -15,7 +15,6 @@
 #include "core/spawn.hpp"
 #include "distributed/cluster/account_entries.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"
-#include "distributed/cluster/cluster_methods.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/document_book.hpp"
 #include "distributed/cluster/exchange.hpp"
@@ -100,9 +99,8 @@ struct Node {
 
 class Cluster {
  public:
-  explicit Cluster(std::size_t count, std::uint64_t seed = 1, core::Duration wall_error_of_last = 0s,
-                   core::FeatureLevel level = core::kFeatureLevel)
-      : world(seed), level_(level) {
+  explicit Cluster(std::size_t count, std::uint64_t seed = 1, core::Duration wall_error_of_last = 0s)
+      : world(seed) {
     for (std::size_t i = 0; i < count; ++i) {
       nodes.push_back(std::make_unique<Node>(world, i, i + 1 == count ? wall_error_of_last : 0s));
     }
@@ -169,11 +167,6 @@ class Cluster {
     Node& one = node(i);
     one.document = std::move(i == 0 ? *ClusterDocument::create(one.options(), kCluster, Settings{})
                                     : *ClusterDocument::open(one.options(), view(0)->bytes));
-    if (i == 0 && level_ < core::kFeatureLevel) {
-      ClusterState older = view(0)->state.nothing();
-      older.raise_feature_level(level_, {1, 1});
-      one.document = *ClusterDocument::open(one.options(), older.encode());
-    }
     one.peers = world.peers.peers_of(one.host);
     const auto executor = world.coroutines.context().get_executor();
     one.exchange = std::make_unique<ClusterExchange>(ClusterExchange::Parts{
@@ -195,7 +188,6 @@ class Cluster {
     if (i == 0) password = one.accounts->take_generated_password().value_or("");
   }
 
-  core::FeatureLevel level_;
   kadenza::testing::TemporaryFolder folder_;
 };
 
@@ -327,20 +319,6 @@ TEST(Cluster, AStampThatCouldNeverBeSupersededIsLeftOutAlone) {
   EXPECT_TRUE(cluster.view(0)->users.contains("ana"));
 }
 
-TEST(Cluster, NodesOfLevelOneAreSentNoFutureStamps) {
-  Cluster cluster(3, 1, 10min);
-  cluster.write(2, put_member(node_id(2), {"ahead", {}, {}, 1}));
-  cluster.spread(2);
-  v1::ExchangeRequest request;
-  request.set_digest("another");
-  const auto reply =
-      cluster.world.wait(peers::call(*cluster.node(1).peers, cluster.world.peers.contact(node_id(0)), request,
-                                     cluster.world.engine.now() + 5s));
-  const auto state = ClusterState::decode(reply.value().state());
-  EXPECT_TRUE(state->members.entries().empty());
-  EXPECT_TRUE(state->users.find("admin"));
-}
-
 TEST(Cluster, PartsAndFieldsOfLaterReleasesSurvive) {
   Cluster cluster(3);
   const std::string later_field = "\xa0\x06\x07";  // field 100, the number 7
@@ -359,24 +337,36 @@ TEST(Cluster, PartsAndFieldsOfLaterReleasesSurvive) {
   EXPECT_EQ(*saved->members.find(key_of(node_id(0))), MemberRecord{"new name"}.encode() + later_field);
 }
 
-TEST(Cluster, TheFeatureLevelWaitsForEveryMemberAndNeverFalls) {
+TEST(Cluster, TheFeatureLevelNeverFallsAndAHigherOneIsRefused) {
   Cluster cluster(1);
   EXPECT_EQ(cluster.view(0)->feature_level, core::kFeatureLevel) << "a new cluster";
-  ClusterState state = ClusterState::decode(cluster.view(0)->bytes)->nothing();
-  const auto document = *ClusterDocument::open(cluster.node(0).options(), state.encode());
-  ASSERT_TRUE(document->write(put_member(node_id(0), {.name = "attic", .feature_level = 2})));
-  ASSERT_TRUE(document->write(put_member(node_id(1), {.name = "cellar"})));
-  EXPECT_EQ(document->view()->supported_level(), 1U);
-  EXPECT_TRUE(document->view()->require_level(2).error().detail.ends_with("first: cellar."));
-
-  ASSERT_TRUE(document->write(remove_member(node_id(1))));
-  ASSERT_TRUE(document->write(raise_feature_level(document->view()->supported_level())));
-  state.raise_feature_level(1, {document->view()->newest.time + 1, 1});
-  ASSERT_TRUE(document->merge(state.encode()));
-  EXPECT_EQ(document->view()->feature_level, 2U);
+  ClusterState state = cluster.view(0)->state.nothing();
+  state.raise_feature_level(1, {cluster.view(0)->newest.time + 1, 1});
+  ASSERT_TRUE(cluster.node(0).document->merge(state.encode()));
+  EXPECT_EQ(cluster.view(0)->feature_level, core::kFeatureLevel);
 
   state.raise_feature_level(core::kFeatureLevel + 1, {1, 1});
   EXPECT_EQ(ClusterDocument::open(cluster.node(0).options(), state.encode()).error().code, Errc::kConflict);
+}
+
+TEST(Cluster, ADocumentOfAnEarlierLevelIsRaisedAlikeOnEveryNodeEvenOnAFullDisk) {
+  Cluster cluster(2, 1, 10min);
+  ClusterState stored = cluster.view(0)->state.nothing();
+  stored.members.put(key_of(node_id(5)), MemberRecord{"never upgraded"}.encode(), {1, 1});
+  Node& full = cluster.node(1);
+  full.disk = stored.encode();
+  full.disk_full = true;
+  const auto saved = ClusterDocument::open(cluster.node(0).options(), stored.encode()).value();
+  const auto unsaved = ClusterDocument::open(full.options(), stored.encode()).value();
+  EXPECT_EQ(saved->view()->feature_level, core::kFeatureLevel);
+  EXPECT_TRUE(saved->is_member(node_id(5)));
+  EXPECT_EQ(cluster.node(0).disk, saved->view()->bytes);
+  EXPECT_EQ(unsaved->view()->digest, saved->view()->digest);
+  EXPECT_EQ(full.disk, stored.encode());
+
+  full.disk_full = false;
+  ASSERT_TRUE(unsaved->save());
+  EXPECT_EQ(full.disk, saved->view()->bytes);
 }
 
 TEST(PeerMonitor, TellsACopyFromARestart) {
@@ -518,7 +508,7 @@ TEST(ClusterAccounts, ARevokedAppPasswordStaysRevokedAfterAnyAbsence) {
   const ClusterState absent = cluster.view(0)->state;
   ASSERT_TRUE(book.remove_app_password("admin", "id"));
   ClusterState later = cluster.view(0)->state;
-  later.prune(node.clock.wall_now() + 2 * kMemory);
+  later.prune(node.clock.wall_now() + std::chrono::days(180));
   ASSERT_TRUE(later.merge(absent));
   const auto count_in = [&](const ClusterState& state) {
     const auto document = ClusterDocument::open(node.options(), state.encode());
@@ -535,7 +525,6 @@ TEST(ClusterAccounts, SecretsSurviveKeyRotationsAndGoWithTheirAccount) {
   Node& node = cluster.node(0);
   ASSERT_TRUE(node.accounts->create_user("ana", "long enough", core::Role::kListener));
   const auto document = ClusterDocument::open(node.options(), cluster.view(0)->bytes).value();
-  ASSERT_TRUE(document->write(raise_feature_level(core::kImportedHistory)));
   const auto keys = std::make_shared<AccountKeys>();
   keys->set({AccountKeys::Key{0}});
   DocumentBook book(*document, *node.exchange, keys);
@@ -614,13 +603,14 @@ TEST(ClusterAccounts, OneNameChosenOnBothSidesOfAPartitionGivesTwoAccounts) {
 }
 
 TEST(ClusterAccounts, AnAccountFromBeforeTheUpgradeKeepsItsNameAndKey) {
-  Cluster cluster(2, 1, 0s, core::kExtensibleFormats);
+  Cluster cluster(2);
   cluster.partition();
-  cluster.write(0, raise_feature_level(core::kPartitionTolerance));
   const auto newer = cluster.accounts(0).create_user("ANA", "the first one", core::Role::kListener).value();
   cluster.world.engine.run_for(1s);
-  ASSERT_TRUE(cluster.accounts(1).create_user("ana", "the second one", core::Role::kListener));
-  EXPECT_TRUE(cluster.view(1)->state.users.find("ana")) << "older nodes look users up by name";
+  cluster.write(1, [](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    delta.users.put("ana", "hash", stamp);  // earlier releases stored no account id
+    return {};
+  });
   cluster.heal();
   EXPECT_EQ(cluster.accounts(0).principal_of("ana").value().key(), "ana");
   EXPECT_TRUE(cluster.accounts(1).principal_of(newer.key()).value().login().starts_with("ANA-"));
@@ -647,43 +637,49 @@ TEST(LoginNames, ANewNameIsValidAndDistinct) {
   EXPECT_EQ(renamed_accounts(users).size(), 1U);
 }
 
-TEST(ClusterAccounts, DisablingOnAStaleNodeKeepsANewerPasswordAtEveryLevel) {
-  for (core::FeatureLevel level = 1; level <= core::kFeatureLevel; ++level) {
-    SCOPED_TRACE(level);
-    Cluster cluster(2, 1, 0s, level);
-    ASSERT_TRUE(cluster.accounts(0).create_user("ana", "the old one", core::Role::kListener));
-    cluster.world.engine.run_for(1s);
-    cluster.partition();
-    ASSERT_TRUE(
-        cluster.accounts(0).update_user("ana", {.password = "the new one", .role = core::Role::kUploader}));
-    const auto session = cluster.log_in(0, "ana", "the new one").value();
-    cluster.world.engine.run_for(1s);
-    ASSERT_TRUE(cluster.accounts(1).update_user("ana", {.disabled = true}));
-    if (level == 1) {
-      EXPECT_TRUE(cluster.view(1)->state.users.find("ana")->starts_with('!'));
-    }
-    cluster.heal();
-    EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
-    ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = false}));
-    EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
-    EXPECT_FALSE(cluster.log_in(0, "ana", "the old one"));
-    EXPECT_EQ(cluster.log_in(0, "ana", "the new one").value().principal.role, core::Role::kUploader);
-  }
+TEST(ClusterAccounts, DisablingOnAStaleNodeKeepsANewerPassword) {
+  Cluster cluster(2);
+  ASSERT_TRUE(cluster.accounts(0).create_user("ana", "the old one", core::Role::kListener));
+  cluster.world.engine.run_for(1s);
+  cluster.partition();
+  ASSERT_TRUE(
+      cluster.accounts(0).update_user("ana", {.password = "the new one", .role = core::Role::kUploader}));
+  const auto session = cluster.log_in(0, "ana", "the new one").value();
+  cluster.world.engine.run_for(1s);
+  ASSERT_TRUE(cluster.accounts(1).update_user("ana", {.disabled = true}));
+  cluster.heal();
+  EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
+  ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = false}));
+  EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
+  EXPECT_FALSE(cluster.log_in(0, "ana", "the old one"));
+  EXPECT_EQ(cluster.log_in(0, "ana", "the new one").value().principal.role, core::Role::kUploader);
+}
+
+TEST(ClusterAccounts, AUserWhoseHashAnEarlierReleaseLockedCanBeEnabled) {
+  Cluster cluster(1);
+  ASSERT_TRUE(cluster.accounts(0).create_user("ana", "long enough", core::Role::kListener));
+  const auto ana = cluster.accounts(0).book().user("ana").value();
+  cluster.write(0, [&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    delta.users.put(ana.key(), "!" + ana.password_hash, stamp);
+    delta.settings.put(disabled_key(ana.key()), "", stamp);
+    return {};
+  });
+  EXPECT_EQ(cluster.log_in(0, "ana", "long enough").error().code, Errc::kForbidden);
+  ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = false}));
+  EXPECT_TRUE(cluster.log_in(0, "ana", "long enough"));
 }
 
 TEST(ClusterAccounts, DisablingAndEnablingApplyOnANodeThatMissedTheOpposite) {
-  for (core::FeatureLevel level = 1; level <= core::kFeatureLevel; ++level) {
-    for (const bool disabled : {true, false}) {
-      Cluster cluster(2, 1, 0s, level);
-      ASSERT_TRUE(cluster.accounts(0).create_user("ana", "long enough", core::Role::kListener));
-      ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = disabled}));
-      cluster.partition();
-      ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = !disabled}));
-      cluster.world.engine.run_for(1s);
-      ASSERT_TRUE(cluster.accounts(1).update_user("ana", {.disabled = disabled}));
-      cluster.heal();
-      EXPECT_EQ(cluster.log_in(0, "ana", "long enough").has_value(), !disabled) << "level " << level;
-    }
+  for (const bool disabled : {true, false}) {
+    Cluster cluster(2);
+    ASSERT_TRUE(cluster.accounts(0).create_user("ana", "long enough", core::Role::kListener));
+    ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = disabled}));
+    cluster.partition();
+    ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = !disabled}));
+    cluster.world.engine.run_for(1s);
+    ASSERT_TRUE(cluster.accounts(1).update_user("ana", {.disabled = disabled}));
+    cluster.heal();
+    EXPECT_EQ(cluster.log_in(0, "ana", "long enough").has_value(), !disabled);
   }
 }
 
@@ -910,7 +906,7 @@ TEST(ClusterState, NoSessionIsDroppedForAnotherUsers) {
 
   state.prune(now + std::chrono::days(95));
   EXPECT_TRUE(state.sessions.entries().empty());
-  EXPECT_TRUE(state.sessions.removals().empty());
+  EXPECT_EQ(state.sessions.removals().size(), kEndedSessionsMax) << "no revocation expires";
   EXPECT_TRUE(state.users.find("ana"));
 }
 
