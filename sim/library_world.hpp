@@ -47,7 +47,7 @@ struct LibraryHost {
   MemoryDocumentStore documents;
   distributed::CatchUpRecord caught_up;
   std::string cluster_document;                    ///< beside its key, on a disk of its own that lasts
-  std::optional<distributed::zones::Marks> marks;  ///< none: as a release without zones
+  std::optional<distributed::zones::Marks> marks;  ///< none: it publishes no site
   std::uint64_t disks = 0;                         ///< how many it has had
   std::unique_ptr<distributed::peers::Peers> peers;
   std::vector<std::unique_ptr<MemberProcess>> processes;  ///< the last one runs, or none

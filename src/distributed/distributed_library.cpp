@@ -174,7 +174,7 @@ Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, c
                                                            core::Deadline deadline) {
   auto song = co_await local_.known_upload(audio, std::move(overrides), deadline);
   if (!song || song->removed) co_return song;
-  if (core::as_stored(*song).source && local_.songs().has_holds())
+  if (core::as_stored(*song).source)
     co_return core::fail(Errc::kNotFound, "this file is kept only for a library folder");
   const bool stored = co_await replicator_->is_stored(*song, deadline);
   if (!stored)

@@ -61,8 +61,8 @@ Task<Result<void>> check_files(const DrainParts& parts) {
   if (superseded > 0) {
     co_return core::fail(Errc::kConflict,
                          core::message("drain_superseded_files",
-                                       "this node keeps files that other audio has displaced ({}), and older "
-                                       "releases cannot take them over; upgrade all members, then drain it",
+                                       "this node keeps files that other audio has displaced ({}), and has "
+                                       "not made them alternates yet; try again later, and check its log",
                                        superseded));
   }
   KADENZA_CO_TRY(const auto health, co_await parts.check_health());

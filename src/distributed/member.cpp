@@ -88,8 +88,8 @@ Member::Member(Parts parts)
           *directory_, replicas_, parts_.clock, parts_.timers, parts_.cache, parts_.executor, parts_.blocking,
           settings_, &parts_.rows, parts_.is_removed, parts_.member_names,
           [this] { return shares_cache(); }})),
-      cache_service_({parts_.songs, parts_.cache, *remote_songs_, holder_.uplink(), parts_.clock,
-                      parts_.timers, parts_.blocking}),
+      cache_service_(
+          {parts_.cache, *remote_songs_, holder_.uplink(), parts_.clock, parts_.timers, parts_.blocking}),
       repair_random_(parts_.random.next()),
       repair_({.directory = *directory_,
                .peers = peers_,

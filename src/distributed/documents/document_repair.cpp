@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <limits>
 #include <memory>
 #include <utility>
 
@@ -119,8 +118,6 @@ core::Task<Result<v1::CompareDocumentsReply>> DocumentRepair::serve_compare(
     peers::Caller caller, v1::CompareDocumentsRequest request) {
   v1::CompareDocumentsReply reply;
   reply.set_was_away(!parts_.copies.is_current());
-  // Nodes below level 3 discard their documents after 90 days offline if a node was present before they left.
-  reply.set_present_since_ms(std::numeric_limits<std::int64_t>::max());
   if (reply.was_away()) co_return reply;
   if (request.catching_up()) {
     const auto partitions = co_await partitions_for(parts_, caller.id, caller.deadline);

@@ -356,7 +356,7 @@ core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::D
   }
   v1::ReadDocumentRequest request;
   request.set_id(messages::bytes_of(id));
-  request.set_state_bytes_max(LargeStates::kInlineBytesMax);  // older releases send all the same
+  request.set_state_bytes_max(LargeStates::kInlineBytesMax);
   const auto own = parts_.copies.held().find(key_of(id));
   const core::Duration timeout = hurry && from.silent ? kSilentTimeout : timeout_for(own ? own->bytes : 0);
   const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + timeout);

@@ -23,7 +23,7 @@ struct ExtraReplica {
 /// node have all been absent, the first node that is absent less often is one. A full node keeps its place,
 /// because it may hold earlier songs; whoever offers it a song names it in `without` then. Draining nodes and
 /// those in `without` are passed over. There is none for a single replica, or while the site of a replica is
-/// unknown: an older release would not compare with it.
+/// unknown.
 std::vector<ExtraReplica> extra_replicas(const Order& order, std::size_t replicas,
                                          std::span<const core::NodeId> without = {});
 

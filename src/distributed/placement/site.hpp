@@ -22,7 +22,7 @@ enum class Absence : std::uint8_t { kNever, kSometimes, kOften };
 struct Site {
   static constexpr std::size_t kFormerZonesMax = 3;
 
-  ZoneId zone = kNoZone;  ///< none: it has not said yet, or its release stores no extra replicas
+  ZoneId zone = kNoZone;  ///< none: it has not said yet
   std::array<ZoneId, kFormerZonesMax> former_zones = {};
   Absence absence = Absence::kNever;
   bool full = false;  ///< it takes no more extra replicas of songs

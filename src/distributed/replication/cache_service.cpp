@@ -15,8 +15,6 @@ namespace kadenza::distributed::replication {
 void CacheService::add_methods(peers::Handlers& handlers) {
   handlers.add<v1::ReadCachedRequest>(
       [this](peers::Caller, v1::ReadCachedRequest r) { return serve_read(std::move(r)); });
-  handlers.add<v1::CopyRequest>(
-      [this](peers::Caller, v1::CopyRequest r) { return serve_copy(std::move(r)); });
 }
 
 core::Task<core::Result<v1::ReadCachedReply>> CacheService::serve_read(v1::ReadCachedRequest request) {
@@ -42,16 +40,6 @@ core::Task<core::Result<v1::ReadCachedReply>> CacheService::serve_read(v1::ReadC
     reply.set_bytes(bytes.data(), bytes.size());
   }
   reply.set_chunks(song->chunks_from(request.first_chunk()));
-  co_return reply;
-}
-
-/// Older replicas ask for hot replicas. This node makes none, and says only whether it has the song anyway.
-core::Task<core::Result<v1::CopyReply>> CacheService::serve_copy(v1::CopyRequest request) {
-  KADENZA_CO_TRY(const auto id, messages::id_from<core::SongId>(request.song()));
-  const auto cached = parts_.cache != nullptr ? parts_.cache->find(id) : nullptr;
-  const auto stored = co_await parts_.songs.record(id);
-  v1::CopyReply reply;
-  reply.set_there(stored || (cached && cached->holds({0, cached->record()->song.size})));
   co_return reply;
 }
 

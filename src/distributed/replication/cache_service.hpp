@@ -11,11 +11,8 @@
 #include "core/timers.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/transfer/uplink.hpp"
-#include "services/library/song_store.hpp"
 
 namespace kadenza::v1 {
-class CopyReply;
-class CopyRequest;
 class ReadCachedReply;
 class ReadCachedRequest;
 }  // namespace kadenza::v1
@@ -32,7 +29,6 @@ class CacheService {
  public:
   /// All of it must outlive the object.
   struct Parts {
-    services::library::SongStore& songs;
     streaming::SongCache* cache;  ///< may be null
     streaming::RemoteSongs& remote;
     transfer::Uplink& uplink;
@@ -46,7 +42,6 @@ class CacheService {
 
  private:
   core::Task<core::Result<v1::ReadCachedReply>> serve_read(v1::ReadCachedRequest request);
-  core::Task<core::Result<v1::CopyReply>> serve_copy(v1::CopyRequest request);
 
   const Parts parts_;
 };

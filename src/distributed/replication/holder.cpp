@@ -110,13 +110,6 @@ v1::CoverReply cover_reply(const core::Image& image, const v1::CoverRequest& req
   return reply;
 }
 
-/// A hint from older nodes, which follow it with a Store whatever comes of it.
-core::Task<Result<v1::ReceiveReply>> serve_receive(v1::ReceiveRequest request) {
-  if (request.size() == 0) co_return core::fail(Errc::kInvalidArgument, "the upload size must not be zero");
-  if (const auto source = source_from(request.source()); !source) co_return std::unexpected(source.error());
-  co_return v1::ReceiveReply();
-}
-
 core::Task<Result<HeldSong>> pull_and_commit(Puller& puller, Transfer& transfer,
                                              const core::SongRecord& record,
                                              const std::vector<kademlia::Contact>& sources,
@@ -183,7 +176,6 @@ void Holder::add_methods(peers::Handlers& handlers) {
       [this](Caller caller, v1::StoreRequest r) { return serve_store(caller, std::move(r)); });
   handlers.add<v1::ProgressRequest>(
       [this](Caller, v1::ProgressRequest r) { return serve_progress(std::move(r)); });
-  handlers.add<v1::ReceiveRequest>([](Caller, v1::ReceiveRequest r) { return serve_receive(std::move(r)); });
   handlers.add<v1::ReadRequest>([this](Caller caller, v1::ReadRequest r) {
     // Proof of a copy is never paused, so that the copy still counts.
     if (r.verify_chunks() > 0 && r.length() == 1) return serve_read(std::move(r));
@@ -382,15 +374,9 @@ core::Task<Result<v1::StoreReply>> Holder::serve_store(peers::Caller caller, v1:
   co_return reply;
 }
 
-/// What somebody uploads again may be the last whole copy: who holds the song looks at its own first. That
-/// takes a while; an older entry node, which would turn to another one, sees by what is read from it that
-/// somebody is at it.
+/// What somebody uploads again may be the last whole copy: who holds the song looks at its own first.
 core::Task<Result<void>> Holder::make_whole(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                             core::Deadline deadline) {
-  if (!sources.empty()) {
-    const core::ByteRange beginning{0, 1};
-    (void)co_await parts_.replicas.read_audio(sources.front(), record.song, beginning, deadline);
-  }
   const bool whole =
       co_await services::library::has_whole_copy(parts_.store, record.song, parts_.clock, deadline);
   if (whole) co_return Result<void>();
@@ -437,7 +423,6 @@ core::Task<Result<v1::ReadReply>> Holder::serve_read(v1::ReadRequest request) {
   const auto offer = audio && !request.with_record() ? parts_.offers.find(*audio) : nullptr;
   const ServedTime::Call call(served_, !request.background());
   v1::ReadReply reply;
-  reply.set_load(served_.under_way());
   if (offer) {
     KADENZA_CO_TRY(range, inside(range, offer->record.song.size));
     const auto bytes = co_await offer->bytes->read(range);

@@ -11,7 +11,6 @@
 
 namespace kadenza::distributed::replication {
 
-/// An older node verifies only the first chunk of each step. It has verified all of them on arrival.
 core::Task<bool> verifies_its_copy(peers::Peers& peers, kademlia::Contact node, const core::Song& row,
                                    const core::Clock& clock, core::Deadline deadline) {
   constexpr auto kStepTimeout = std::chrono::seconds(60);

@@ -45,7 +45,7 @@ class RemoteReplicas final : public streaming::Replicas {
                                                                  core::ByteRange range,
                                                                  core::Deadline deadline,
                                                                  Traffic kind = Traffic::kForeground);
-  /// The same as a delta (transfer/delta.hpp). kUnavailable from an older node.
+  /// The same as a delta (transfer/delta.hpp).
   core::Task<core::Result<std::vector<std::uint8_t>>> read_delta(
       kademlia::Contact from, const core::Song& song, core::ByteRange range,
       std::span<const std::uint8_t> signature, std::uint64_t limit, core::Deadline deadline, Traffic kind);

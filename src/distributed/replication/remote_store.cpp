@@ -58,7 +58,7 @@ class RemoteStore {
       co_await parts_.timers.sleep_until(parts_.clock.now() + pause);
       const auto reply =
           co_await peers::call(parts_.peers, replica_, request, parts_.clock.now() + kResumeTimeout);
-      if (!reply) continue;  // older nodes report nothing, and get one full call
+      if (!reply) continue;  // the Store call fails too if the node is gone
       if (progress != nullptr) progress->report(reply->received(), parts_.clock.now());
       if (parts_.clock.now() - began < kProgressInterval) continue;  // too little to wait for a resume
       if (reply->received() != 0 && reply->received() != received_) {

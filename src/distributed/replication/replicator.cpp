@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "core/features.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
@@ -39,9 +38,6 @@ constexpr auto kWinnerTimeout = std::chrono::seconds(60);
 constexpr auto kTakePause = std::chrono::seconds(5);
 constexpr auto kFileAgainTimeout = std::chrono::hours(6);
 constexpr auto kAnnounceTimeout = std::chrono::seconds(1);
-/// At feature level 1, by so much an upload that takes a lost song's place was stored before it, so that it
-/// wins everywhere.
-constexpr auto kJustBefore = std::chrono::milliseconds(1);
 
 std::size_t live_others(const placement::Directory& directory) {
   const auto stores = [](const Candidate& c) {
@@ -78,8 +74,7 @@ core::Task<Result<void>> Replicator::make_way_for(core::Song winner) {
     co_return filed;
   }
   // The store would hold it when the winner arrives, but that may be never.
-  if (!parts_.songs.has_holds() || winner.first_stored == (*held)->song.first_stored)
-    co_return Result<void>();
+  if (winner.first_stored == (*held)->song.first_stored) co_return Result<void>();
   const auto hold = core::song_hold(**held);
   const auto there = co_await parts_.songs.record(hold.song.id);
   if (there) co_return Result<void>();
@@ -192,13 +187,9 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
     if (!row->removed && !core::are_distinct_tracks(*row, record.song))
       lost = co_await is_lost(parts_, *row, record.song, deadline);
     if (!lost) co_return core::UploadOutcome{*row, false, false, true};
-    if (parts_.songs.check_level(core::kExtensibleFormats)) {
-      record.song.generation = row->generation + 1;
-      record.song.stamp = row->stamp;
-      record.song.owner = row->owner;
-    } else {
-      record.song.first_stored = std::min(record.song.first_stored, row->first_stored - kJustBefore);
-    }
+    record.song.generation = row->generation + 1;
+    record.song.stamp = row->stamp;
+    record.song.owner = row->owner;
   }
 
   const auto audio = record.song.audio;

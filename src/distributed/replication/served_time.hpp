@@ -8,8 +8,7 @@
 
 namespace kadenza::distributed::replication {
 
-/// How many calls of others are being served, and for how long that was at least one, all in all.
-/// Thread-safe; one lock.
+/// For how long at least one call of another node was being served, all in all. Thread-safe; one lock.
 class ServedTime {
  public:
   explicit ServedTime(const core::Clock& clock) : clock_(clock) {}
@@ -30,10 +29,6 @@ class ServedTime {
     ServedTime* const served_;
   };
 
-  std::uint32_t under_way() const {
-    const std::lock_guard lock(mutex_);
-    return under_way_;
-  }
   core::Duration total() const {
     const std::lock_guard lock(mutex_);
     return total_ + (under_way_ > 0 ? clock_.now() - since_ : core::Duration{});

@@ -18,8 +18,8 @@ namespace kadenza::distributed::replication {
 ///
 /// This is Burns's mutual exclusion with one flag for each node, Transfer::wants_source, which the others
 /// poll. A replica raises its flag, and goes on once it sees no other. While a node with a lower id has its
-/// flag raised, it lowers its own. A node that does not answer, runs an older release or makes no progress is
-/// ignored, which costs a second transfer and nothing else. Stateless; the references outlive it.
+/// flag raised, it lowers its own. A node that does not answer or makes no progress is ignored, which costs a
+/// second transfer and nothing else. Stateless; the references outlive it.
 struct SourceTurn {
   /// Returns with the flag raised. Throws when cancelled.
   core::Task<void> wait(Transfer& transfer, std::vector<kademlia::Contact> replicas) const;

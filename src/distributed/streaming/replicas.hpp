@@ -63,7 +63,7 @@ struct RemotePiece {
 /// A cover that is being read.
 struct PartialCover {
   core::Image image;
-  std::uint64_t size = 0;  ///< of all of it; 0 if the source does not say
+  std::uint64_t size = 0;  ///< of all of it
   bool more = true;
 };
 
@@ -80,7 +80,7 @@ class Replicas {
   }
   virtual core::Task<core::Result<core::Image>> cover(kademlia::Contact from, core::SongId id,
                                                       core::Deadline deadline) = 0;
-  /// A range of the cover, as the bytes of the result's image. Early releases send all of it.
+  /// A range of the cover, as the bytes of the result's image.
   virtual core::Task<core::Result<PartialCover>> cover_part(kademlia::Contact from, core::SongId id,
                                                             core::ByteRange range,
                                                             core::Deadline deadline) = 0;

@@ -271,12 +271,6 @@ TEST_F(HolderTest, ReadsAreAnsweredInRangeAndWithTheRecord) {
   EXPECT_EQ(piece->bytes, Bytes(song.audio.begin() + 65'530, song.audio.begin() + 65'630));
   ASSERT_TRUE(piece->record);
   EXPECT_EQ(*piece->record, song.record);
-  v1::ReadRequest of_an_older_node;
-  of_an_older_node.mutable_song()->assign(id.bytes.begin(), id.bytes.end());
-  of_an_older_node.set_length(1);
-  const auto reply = world.wait(
-      peers::call(*world.nodes[1].process().peers, world.contact(0), of_an_older_node, World::kNever));
-  EXPECT_GE(reply.value().load(), 1u);
   const auto end = world.wait(
       replicas.read(world.contact(0), id, std::nullopt, {song.audio.size() - 10, 100}, false, World::kNever));
   ASSERT_TRUE(end);
@@ -328,22 +322,6 @@ TEST_F(HolderTest, WhatIsUploadedNowIsReadOnlyByThoseWhoCopyIt) {
                 .error()
                 .code,
             Errc::kNotFound);
-}
-
-TEST_F(HolderTest, AnUploadAnnouncedByAnOlderNodeIsCopiedByItsStore) {
-  const Made song;
-  give(1, song);
-  v1::ReceiveRequest receive;
-  receive.set_upload(messages::bytes_of(core::sha256("the upload")));
-  receive.set_size(song.audio.size());
-  receive.set_source(world.contact(1).to_field());
-  EXPECT_TRUE(ask(receive));
-  v1::StoreRequest request;
-  messages::to_message(song.record, *request.mutable_record());
-  request.add_sources(receive.source());
-  request.set_upload(receive.upload());
-  ASSERT_TRUE(ask(request));
-  EXPECT_EQ(*world.nodes[0].disk.audio(song.record.song.id), song.audio);
 }
 
 TEST_F(HolderTest, DeltasOutsideTheirLimitsAreRefused) {
@@ -411,14 +389,6 @@ TEST_F(HolderTest, MalformedRequestsAreRefused) {
   store.clear_sources();
   for (std::size_t i = 0; i <= Holder::kSourcesMax; ++i) store.add_sources(std::string(52, '\1'));
   EXPECT_EQ(ask(store).error().code, Errc::kInvalidArgument);
-
-  v1::ReceiveRequest receive;
-  receive.set_upload(messages::bytes_of(song.record.song.audio));
-  receive.set_source(world.contact(0).to_field());
-  EXPECT_EQ(ask(receive).error().code, Errc::kInvalidArgument) << "no size";
-  receive.set_size(100);
-  receive.set_source("not a contact");
-  EXPECT_EQ(ask(receive).error().code, Errc::kInvalidArgument);
 
   v1::ClaimRequest claim;
   claim.set_song("short");

@@ -33,7 +33,7 @@ class Club {
       world.network.set_place(node.host, place);
       auto& process = node.process();
       caches
-          .emplace_back(CacheService::Parts{process.store, process.cache.get(), *process.remote_songs,
+          .emplace_back(CacheService::Parts{process.cache.get(), *process.remote_songs,
                                             process.holder.uplink(), process.clock, world.timers,
                                             world.coroutines.context().get_executor()})
           .add_methods(process.handlers);

@@ -319,7 +319,7 @@ TEST_F(House, WithoutRoomElsewhereDocumentsAreStillCopiedAndTheClusterRests) {
   EXPECT_TRUE(comes_true(5min, [&] { return is_spread(); }));
 }
 
-TEST(OlderRelease, ThatJoinsTheHouseCostsNoExtraReplica) {
+TEST(NodeWithoutASite, ThatJoinsTheHouseCostsNoExtraReplica) {
   Club club(1, {.hosts = 9, .late_hosts = 1, .house = 4, .large_house = true}, 5);
   auto& world = club.world;
   world.form();
@@ -327,13 +327,13 @@ TEST(OlderRelease, ThatJoinsTheHouseCostsNoExtraReplica) {
   world.run_for(3min);
   ASSERT_TRUE(club.is_spread());
 
-  auto& older = *club.group.back();
-  older.marks.reset();
-  world.spawn([&]() -> core::Task<void> { (void)co_await world.enrol(older); });
-  ASSERT_TRUE(club.comes_true(1min, [&] { return older.member; }));
-  world.start(older);
+  auto& joiner = *club.group.back();
+  joiner.marks.reset();
+  world.spawn([&]() -> core::Task<void> { (void)co_await world.enrol(joiner); });
+  ASSERT_TRUE(club.comes_true(1min, [&] { return joiner.member; }));
+  world.start(joiner);
   EXPECT_FALSE(club.comes_true(10min, [&] { return !club.is_spread(); }));
-  EXPECT_GT(older.disk.ids().size(), 20U);
+  EXPECT_GT(joiner.disk.ids().size(), 20U);
   const auto moved = club.moves();
   world.run_for(5min);
   EXPECT_EQ(club.moves(), moved);
