@@ -248,7 +248,6 @@ distributed::search::SearchParts MemberProcess::search_parts() {
           .grace = parts_.grace,
           .settings = [this] { return member_.settings(); },
           .enrolled = [this] { return enrolled_.count(); },
-          .is_enabled = [] { return true; },
           .name_of = [](const core::NodeId&) { return std::string(); }};
 }
 

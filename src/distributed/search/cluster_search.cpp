@@ -46,12 +46,6 @@ core::Task<core::Result<v1::FindHitsReply>> find_for_peer(const SearchParts& par
   co_return reply;
 }
 
-/// Nobody would ever index the lyrics of shards that only nodes of an older release have.
-void adopt_refused(services::search::ShardIndex& index, FanOut::Gathered& gathered) {
-  index.adopt_lyrics(gathered.missing & gathered.refused & ~gathered.building);
-  gathered.building |= gathered.refused;
-}
-
 }  // namespace
 
 ClusterSearch::ClusterSearch(SearchParts parts)
@@ -74,7 +68,6 @@ void ClusterSearch::start() {
 
 bool ClusterSearch::needs_other_nodes() const {
   if (parts_.index.indexed().all() && parts_.has_all_rows()) return false;
-  if (!parts_.is_enabled()) return false;
   return !parts_.index.status().assigned.all() || !parts_.directory.members().empty();
 }
 
@@ -114,7 +107,6 @@ core::Task<core::Result<core::SearchResults>> ClusterSearch::run_passes(services
     auto gathered = co_await gather(query, missing, deadline);
     const bool located = co_await locate(gathered.missing & ~missing, deadline);
     if (located) gathered = co_await gather(query, missing, deadline);
-    if (query.pass == services::search::kLyricsPass) adopt_refused(parts_.index, gathered);
     missing |= gathered.missing;
     unavailable |= gathered.missing & ~gathered.building;
     const auto hits = merge_hits(gathered.answers, query.songs);

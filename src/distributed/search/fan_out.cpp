@@ -95,7 +95,6 @@ core::Task<void> FanOut::call(std::size_t number, kademlia::Contact node,
   const auto reply = co_await peers::call(parts_.peers, node, std::move(message), deadline_);
   calls_[number].returned = true;
   Event event{.call = number, .ended = true};
-  event.refused = !reply && reply.error().code == core::Errc::kInvalidArgument;
   if (reply) {
     map_.note_indexed(node.id, unpack_shards(reply->indexed()));
     if (auto hits = hits_from(*reply)) event.hits = std::move(*hits);
@@ -116,7 +115,6 @@ void FanOut::take(Event event) {
   auto& node = nodes_[sent.request.node];
   sent.ended = event.ended;
   sent.slow = !event.ended;
-  if (event.refused) gathered_.refused |= sent.request.shards;
   if (!event.hits) {
     node.asked.set();
     return;

@@ -31,7 +31,6 @@ class FanOut : public std::enable_shared_from_this<FanOut> {
     std::vector<kademlia::Contact> nodes;  ///< of each answer
     ShardSet missing;
     ShardSet building;  ///< a node on which they are placed is online, but does not have them yet
-    ShardSet refused;   ///< a node that was asked for them is too old for this pass
   };
 
   FanOut(const SearchParts& parts, ShardMap& map, SearchCounters& counters,
@@ -51,7 +50,6 @@ class FanOut : public std::enable_shared_from_this<FanOut> {
     std::size_t call = 0;
     bool ended = false;  ///< otherwise the call is slow
     std::optional<services::search::ShardHits> hits = {};
-    bool refused = false;
   };
 
   void request(const ShardSet& shards, bool hedged);

@@ -35,7 +35,6 @@ struct SearchParts {
   core::Duration grace = std::chrono::minutes(15);  ///< how long a silent member keeps its shards
   std::function<cluster::Settings()> settings = {};
   std::function<std::size_t()> enrolled = {};  ///< members that store replicas
-  std::function<bool()> is_enabled = {};       ///< whether the cluster has core::kDistributedSearch
   std::function<std::string(const core::NodeId&)> name_of = {};
   services::search::LyricsReader read_lyrics = {};  ///< null: lyrics are not indexed
 

@@ -47,10 +47,9 @@ core::Task<ShardSet> handed_over(const SearchParts& parts, const std::vector<Sha
 
 core::Task<void> review_shards(const SearchParts& parts, ShardMap& map, bool starting) {
   const auto affordable = services::search::shards_within(parts.budget, parts.index.status().library_songs);
-  const bool enabled = parts.is_enabled();
-  const bool whole = affordable == kSongShards || !enabled;
+  const bool whole = affordable == kSongShards;
   if (whole) parts.index.assign(services::search::all_shards());
-  if (!enabled || (whole && parts.index.indexed().all())) co_return;
+  if (whole && parts.index.indexed().all()) co_return;
 
   if (starting && !parts.knows_all_members()) {
     const placement::Partition own{parts.directory.self().id};

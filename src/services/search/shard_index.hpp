@@ -50,7 +50,7 @@ struct Hit {
   }
 };
 
-/// The only pass of a search in the lyrics. Its number travels between nodes, and those of 0.8.0 refuse it.
+/// The only pass of a search in the lyrics. Its number travels between nodes.
 inline constexpr unsigned kLyricsPass = 16;
 inline constexpr std::size_t kLyricsLineBytesMax = 512;
 
@@ -114,11 +114,9 @@ class ShardIndex {
   /// Indexes these shards from the local catalogue and drops the others, in the background.
   virtual void assign(ShardSet shards) = 0;
 
-  // The defaults of these two are those of an index without lyrics.
-  /// Indexes the lyrics of the assigned shards, until it is cancelled. One call at a time.
+  /// Indexes the lyrics of the assigned shards, until it is cancelled. One call at a time. The default is
+  /// that of an index without lyrics.
   virtual core::Task<void> keep_lyrics(LyricsReader /*read*/) { co_return; }
-  /// Also indexes the lyrics of these shards, until the process ends.
-  virtual void adopt_lyrics(ShardSet /*shards*/) {}
 };
 
 }  // namespace kadenza::services::search

@@ -98,7 +98,6 @@ class Node {
                             .executor = machine_.io.get_executor(),
                             .settings = [] { return kSettings; },
                             .enrolled = [] { return kNodes; },
-                            .is_enabled = [] { return true; },
                             .name_of = [](const core::NodeId& id) { return id.text(); }});
     search_->serve(handlers_);
     library_ = std::make_unique<DistributedLibrary>(*local_, member_->replicator(), member_->remote_songs(),

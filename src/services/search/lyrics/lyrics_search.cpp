@@ -41,17 +41,6 @@ LyricsSearch::LyricsSearch(Parts parts)
       strand_(boost::asio::make_strand(parts_.blocking)),
       index_(parts_.directory, parts_.catalogue) {}
 
-ShardSet LyricsSearch::wanted() const {
-  const auto assigned = parts_.assigned();
-  const std::lock_guard lock(mutex_);
-  return assigned | adopted_;
-}
-
-void LyricsSearch::adopt(const ShardSet& shards) {
-  const std::lock_guard lock(mutex_);
-  adopted_ |= shards;
-}
-
 core::Task<core::Result<core::SearchResults>> LyricsSearch::search(core::SearchRequest request,
                                                                    core::Deadline deadline) {
   KADENZA_CO_TRY(const auto page, page_query(request));
@@ -65,7 +54,7 @@ core::Task<core::Result<ShardHits>> LyricsSearch::find(ShardQuery query, core::D
   KADENZA_CO_TRY_VOID(check_limits(query));
   co_return co_await core::run_on(strand_, [this, &query, deadline]() -> core::Result<ShardHits> {
     if (parts_.clock.now() > deadline) return ShardHits{};
-    KADENZA_TRY_VOID(index_.follow(wanted()));  // lyrics that were just replaced must not match
+    KADENZA_TRY_VOID(index_.follow(parts_.assigned()));  // lyrics that were just replaced must not match
     return index_.find(query);
   });
 }
@@ -92,7 +81,7 @@ core::Task<core::Result<LoadedHits>> LyricsSearch::load(ShardQuery query, ShardH
 core::Task<core::Result<bool>> LyricsSearch::step(const LyricsReader& read) {
   bool more = false;
   auto next = [this, &more]() -> core::Result<std::optional<LyricsIndex::Waiting>> {
-    KADENZA_TRY(more, index_.follow(wanted()));
+    KADENZA_TRY(more, index_.follow(parts_.assigned()));
     return index_.next_waiting();
   };
   KADENZA_CO_TRY(const auto waiting, co_await core::run_on(strand_, std::move(next)));

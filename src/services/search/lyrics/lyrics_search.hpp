@@ -3,7 +3,6 @@
 
 #include <filesystem>
 #include <functional>
-#include <mutex>
 
 #include <boost/asio/any_io_executor.hpp>
 
@@ -38,18 +37,14 @@ class LyricsSearch {
   core::Task<core::Result<LoadedHits>> load(ShardQuery query, ShardHits hits);
   /// Gets one text at a time, newest first. Those that fail are tried again, at growing intervals.
   core::Task<void> keep(LyricsReader read);
-  void adopt(const ShardSet& shards);
 
  private:
-  ShardSet wanted() const;
   /// Follows the catalogue and gets one text. False if nothing was left to do.
   core::Task<core::Result<bool>> step(const LyricsReader& read);
 
   const Parts parts_;
   const boost::asio::any_io_executor strand_;
   LyricsIndex index_;
-  mutable std::mutex mutex_;  // guards the one below
-  ShardSet adopted_;
 };
 
 }  // namespace kadenza::services::search
