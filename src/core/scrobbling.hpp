@@ -81,8 +81,7 @@ struct ScrobbleCounts {
 };
 
 /// Forwards plays to ListenBrainz and Last.fm (docs/guides/scrobbling.md). Thread-safe. No call returns a
-/// secret. Changes are kConflict below feature level 7, and note a missed write quorum in the caller's
-/// receipt.
+/// secret. Changes note a missed write quorum in the caller's receipt.
 class Scrobbling {
  public:
   virtual ~Scrobbling() = default;

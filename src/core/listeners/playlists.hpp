@@ -92,8 +92,8 @@ struct PlaylistEdit {
   std::vector<Move> moves;
   std::vector<SongId> add;
   std::optional<std::size_t> add_at;  ///< default: at the end
-  /// JSON (rules/smart/nsp.hpp); owner only. Given at creation, it makes the playlist smart for life, which
-  /// needs feature level 7 (kUnavailable). The songs of a smart playlist cannot be edited (kForbidden).
+  /// JSON (rules/smart/nsp.hpp); owner only. Given at creation, it makes the playlist smart for life.
+  /// The songs of a smart playlist cannot be edited (kForbidden).
   std::optional<std::string> rules = {};
   /// The id of a PlaylistRemoval whose entries go back to their places. Repeating it changes nothing.
   std::optional<std::string> restore = {};

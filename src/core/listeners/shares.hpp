@@ -73,7 +73,7 @@ class Shares {
   virtual Task<Result<std::shared_ptr<const OpenedShare>>> open_share(std::string token, bool visit,
                                                                       Deadline deadline) = 0;
   virtual Task<Result<SharePolicy>> share_policy(Deadline deadline) = 0;
-  /// Callers admit only administrators. kConflict below feature level 8: older nodes would ignore it.
+  /// Callers admit only administrators.
   virtual Task<Result<void>> set_share_policy(Principal who, SharePolicy policy, Deadline deadline) = 0;
 };
 

@@ -120,7 +120,7 @@ class StarsAndPlays {
   /// A play with the same song and time counts once. Times in the future become now.
   virtual Task<Result<void>> add_plays(Principal who, std::vector<Play> plays, Deadline deadline) = 0;
   /// Merges each into the song's base count. Unknown songs are accepted, implausible values are clamped or
-  /// left out. kConflict below feature level 7, also for an empty list.
+  /// left out.
   virtual Task<Result<void>> add_base_counts(Principal who, std::vector<BaseCount> counts,
                                              Deadline deadline) = 0;
   virtual Task<Result<Selection>> select(Principal who, SelectionRequest request, Deadline deadline) = 0;

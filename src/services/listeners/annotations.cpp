@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "core/features.hpp"
 #include "core/groups.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/song_table.hpp"
@@ -229,19 +228,11 @@ Task<Result<void>> StoredListeners::add_plays(Principal who, std::vector<core::P
   for (auto& play : plays) {
     if (play.time > now + kClientClockAheadMax) play.time = now;
   }
-  const bool segmented = feature_level() >= core::kImportedHistory;
-  co_return co_await plays_.write(std::move(who), std::move(plays), segmented, deadline);
+  co_return co_await plays_.write(std::move(who), std::move(plays), deadline);
 }
 
 Task<Result<void>> StoredListeners::add_base_counts(Principal who, std::vector<core::BaseCount> counts,
                                                     Deadline deadline) {
-  if (feature_level() < core::kImportedHistory) {
-    co_return core::fail(
-        core::Errc::kConflict,
-        core::message("base_counts_need_upgrade",
-                      "Imported play counts need feature level {} on every node. Upgrade all nodes first.",
-                      core::kImportedHistory));
-  }
   if (counts.empty()) co_return Result<void>();
   const auto before = co_await annotations_.recent(who, deadline);
   const auto latest = clock_.wall_now() + kClientClockAheadMax;
@@ -337,10 +328,6 @@ Task<Result<void>> StoredListeners::follow_successors(Principal who, std::vector
   if (added.empty()) co_return Result<void>();
   KADENZA_CO_TRY_VOID(co_await mark(who, std::move(added), deadline));
   co_return co_await mark(std::move(who), std::move(removed), deadline);
-}
-
-core::FeatureLevel StoredListeners::feature_level() const {
-  return feature_level_ ? feature_level_() : core::kFeatureLevel;
 }
 
 }  // namespace kadenza::services::listeners

@@ -16,7 +16,7 @@ using core::Result;
 using core::Task;
 
 constexpr std::string_view kDeletedField = "deleted";
-/// Follows the time, where older nodes ignore it. They would restore a field of its own with the playlist.
+/// Follows the time in that field.
 constexpr std::string_view kByAdmin = "admin";
 constexpr int kCopiesExpiredAtOnce = 4;
 constexpr int kRestoresFollowedMax = 16;

@@ -26,7 +26,7 @@ class DeletedPlaylists {
       : documents_(documents), now_(now), receipt_(std::move(receipt)), deadline_(deadline) {}
 
   static core::PlaylistId restored_id(const core::PlaylistId& id);
-  /// Whether somebody other than the owner deleted it. False for a copy that an older node made.
+  /// Whether somebody other than the owner deleted it. False for a copy that an earlier release stored.
   static bool is_deleted_by_admin(const Document& copy);
 
   /// Saves a copy of the playlist. Must succeed before the playlist is removed.

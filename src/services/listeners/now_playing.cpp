@@ -26,12 +26,12 @@ std::string slot_field(const core::Principal& who, int slot) {
   return user_document(fmt::format("{}", slot), who);
 }
 
-/// Empty, which older nodes read as an expired entry.
+/// Its value is empty, which reads as an expired entry.
 std::string hidden_field(const core::Principal& who) {
   return user_document("hidden", who);
 }
 
-/// An older or cut-off node stores reports without knowing of the user's choice.
+/// A cut-off node stores reports without knowing of the user's choice.
 bool is_hidden_slot(const Document& document, const std::string& slot) {
   return slot.contains('/') && document.fields.find("hidden" + slot.substr(slot.find('/'))) != nullptr;
 }

@@ -24,10 +24,10 @@ struct PlayWriter::Month {
   }
 
   /// Takes from `pending` what belongs in this segment, and declines if that is nothing.
-  core::Result<void> store_in(Document& document, const NextStamp& next, bool segmented) {
+  core::Result<void> store_in(Document& document, const NextStamp& next) {
     const auto& fields = document.fields.entries();
     const auto size = count_fields(document);
-    if (!segmented || size < kSegmentPlays) {
+    if (size < kSegmentPlays) {
       for (const auto& play : std::exchange(pending, {})) document.fields.put(play_field(play), {}, next());
       const auto grown = count_fields(document);
       if (grown == size || before + grown <= core::kPlaysPerMonthMax) return {};
@@ -57,7 +57,7 @@ void PlayWriter::skip_full_segments(Month& month, const core::Principal& who) {
 }
 
 core::Task<core::Result<void>> PlayWriter::write(core::Principal who, std::vector<core::Play> plays,
-                                                 bool segmented, core::Deadline deadline) {
+                                                 core::Deadline deadline) {
   std::map<std::string, Month> months;
   for (const auto& play : plays) months[play_part(play.time)].pending.push_back(play);
   while (!months.empty()) {
@@ -65,10 +65,10 @@ core::Task<core::Result<void>> PlayWriter::write(core::Principal who, std::vecto
     AnnotationCache::Changes changes;
     for (auto& entry : months) {
       auto& month = entry.second;
-      if (segmented) skip_full_segments(month, who);
+      skip_full_segments(month, who);
       by_part[month.part()] = &month;
-      changes[month.part()] = [&month, segmented](Document& document, const NextStamp& next) {
-        return month.store_in(document, next, segmented);
+      changes[month.part()] = [&month](Document& document, const NextStamp& next) {
+        return month.store_in(document, next);
       };
     }
     KADENZA_CO_TRY_VOID(co_await annotations_.edit(who, std::move(changes), deadline));

@@ -20,9 +20,8 @@ class PlayWriter {
   /// `annotations` outlives it.
   explicit PlayWriter(AnnotationCache& annotations) : annotations_(annotations) {}
 
-  /// Unless `segmented`, only the first segment is used. kTooLarge beyond the limit of a month; after a
-  /// failure some plays may be stored.
-  core::Task<core::Result<void>> write(core::Principal who, std::vector<core::Play> plays, bool segmented,
+  /// kTooLarge beyond the limit of a month; after a failure some plays may be stored.
+  core::Task<core::Result<void>> write(core::Principal who, std::vector<core::Play> plays,
                                        core::Deadline deadline);
 
  private:

@@ -215,7 +215,7 @@ std::optional<v1::PlaylistSummary> playlist_header(const Document& document) {
   const auto visibility = field_or_empty(document, "visibility");
   summary.set_visibility(visibility.empty() ? std::to_underlying(core::Visibility::kPrivate)
                                             : static_cast<std::uint8_t>(visibility[0]));
-  // Older releases edit without setting the date.
+  // Earlier releases stored edits without a date.
   const auto newest = document.newest();
   const auto* changed = document.fields.find("changed");
   const bool dated =

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <utility>
 
-#include "core/features.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/parallel.hpp"
 
@@ -73,13 +72,10 @@ void mirror_field(Document& index, const std::string& key, const Document& playl
 }
 
 void put_summary(Document& index, const PlaylistId& id, const Document& playlist, v1::PlaylistSummary summary,
-                 bool mirrors, const NextStamp& next) {
-  // Another node may have learnt of the feature level first.
-  if (mirrors || index.fields.find(index_field(kName, id)) != nullptr) {
-    for (const auto& [kind, field] : kMirrors) mirror_field(index, index_field(kind, id), playlist, field);
-    summary.clear_name();
-    summary.clear_comment();
-  }
+                 const NextStamp& next) {
+  for (const auto& [kind, field] : kMirrors) mirror_field(index, index_field(kind, id), playlist, field);
+  summary.clear_name();
+  summary.clear_comment();
   index.fields.put(index_field(kSummary, id), summary.SerializeAsString(), next());
 }
 
@@ -137,12 +133,8 @@ std::vector<PlaylistId> listed_playlists(const Document& index) {
   return ids;
 }
 
-PlaylistIndex::PlaylistIndex(LastKnownStore& documents, core::FeatureLevel level, core::Receipt receipt,
-                             core::Deadline deadline)
-    : documents_(documents),
-      mirrors_(level >= core::kPartitionTolerance),
-      receipt_(std::move(receipt)),
-      deadline_(deadline) {}
+PlaylistIndex::PlaylistIndex(LastKnownStore& documents, core::Receipt receipt, core::Deadline deadline)
+    : documents_(documents), receipt_(std::move(receipt)), deadline_(deadline) {}
 
 Task<Result<PlaylistIndex::Shards>> PlaylistIndex::shards(core::Principal who) {
   Shards found;
@@ -162,7 +154,7 @@ Task<Result<PlaylistIndex::Shards>> PlaylistIndex::shards(core::Principal who) {
       if (entry.value) others.insert(name);
     }
   }
-  // Older releases registered no owners.
+  // Earlier releases stored owners only in the common list.
   if (const auto& common = reading[2].index) {
     for (const auto& id : listed_playlists(*common)) {
       if (const auto summary = listed_summary(*common, id)) others.insert(index_of(summary->owner()));
@@ -226,26 +218,23 @@ Task<Result<void>> PlaylistIndex::add(PlaylistId id, const Document& playlist, v
     if (listed_playlists(index).size() >= core::kPlaylistsMax)
       return over_limit(core::kPlaylistsMax, "playlists per user");
     index.fields.put(index_field(kListed, id), {}, next());
-    put_summary(index, id, playlist, summary, mirrors_, next);
+    put_summary(index, id, playlist, summary, next);
     return {};
   };
-  KADENZA_CO_TRY_VOID(co_await edit(index_of(summary.owner()), std::move(change)));
-  if (!is_private(summary)) (void)co_await update_common_list(id, summary);
-  co_return Result<void>();
+  co_return co_await edit(index_of(summary.owner()), std::move(change));
 }
 
 Task<Result<void>> PlaylistIndex::update(PlaylistId id, const Document& playlist,
                                          v1::PlaylistSummary summary) {
   bool full = false;
-  bool removed = false;
   const Store::Change change = [&](Document& index, const NextStamp& next) {
     // A node that lacks the entry writes the fields too: they count once it has merged with the others.
     const auto listed = index.fields.entries().find(index_field(kListed, id));
-    removed = listed != index.fields.entries().end() && !listed->second.value;
+    const bool removed = listed != index.fields.entries().end() && !listed->second.value;
     if (full) {
       put_visibility(index, id, playlist, summary.visibility(), next);
     } else if (!removed) {
-      put_summary(index, id, playlist, summary, mirrors_, next);
+      put_summary(index, id, playlist, summary, next);
     }
     sweep_unlisted(index, next);
     return Result<void>();
@@ -253,25 +242,7 @@ Task<Result<void>> PlaylistIndex::update(PlaylistId id, const Document& playlist
   auto written = co_await edit(index_of(summary.owner()), change);
   full = !written && written.error().code == core::Errc::kTooLarge;
   if (full) written = co_await edit(index_of(summary.owner()), change);
-  if (!written || removed) co_return written;
-  co_return co_await update_common_list(id, summary);
-}
-
-Task<Result<void>> PlaylistIndex::update_common_list(PlaylistId id, const v1::PlaylistSummary& summary) {
-  if (mirrors_) co_return Result<void>();
-  if (is_private(summary)) {
-    const auto common = co_await documents_.read(std::string(kCommonList), deadline_);
-    if (common && common->complete && !is_listed(**common, id)) co_return Result<void>();
-    co_return co_await edit(std::string(kCommonList), unlisting(id));
-  }
-  Store::Change change = [&](Document& common, const NextStamp& next) {
-    if (!is_listed(common, id)) common.fields.put(index_field(kListed, id), {}, next());
-    common.fields.put(index_field(kSummary, id), summary.SerializeAsString(), next());
-    return Result<void>();
-  };
-  // One user can fill it. Then only older nodes miss the playlist.
-  const auto written = co_await edit(std::string(kCommonList), std::move(change));
-  co_return !written && written.error().code != core::Errc::kTooLarge ? written : Result<void>();
+  co_return written;
 }
 
 Task<Result<void>> PlaylistIndex::repair(PlaylistId id, const Document& playlist, v1::PlaylistSummary summary,
@@ -284,25 +255,17 @@ Task<Result<void>> PlaylistIndex::repair(PlaylistId id, const Document& playlist
     summary.set_duration_ms(listed->duration_ms());
     summary.set_cover_song(listed->cover_song());
   }
-  if (listed->SerializeAsString() != summary.SerializeAsString()) {
-    if (!is_private(summary)) KADENZA_CO_TRY_VOID(co_await add_owner(summary.owner()));
-    co_return co_await update(id, playlist, std::move(summary));
-  }
-  if (!is_private(summary)) co_return Result<void>();
-  co_return co_await update_common_list(id, summary);
+  if (listed->SerializeAsString() == summary.SerializeAsString()) co_return Result<void>();
+  if (!is_private(summary)) KADENZA_CO_TRY_VOID(co_await add_owner(summary.owner()));
+  co_return co_await update(id, playlist, std::move(summary));
 }
 
 Task<Result<void>> PlaylistIndex::remove(PlaylistId id, v1::Owner owner) {
-  if (!mirrors_) KADENZA_CO_TRY_VOID(co_await edit(std::string(kCommonList), unlisting(id)));
   co_return co_await edit(index_of(owner), unlisting(id));
 }
 
 Task<Result<void>> PlaylistIndex::remove_wherever_listed(PlaylistId id, core::Principal who) {
-  KADENZA_CO_TRY(auto found, co_await shards(std::move(who)));
-  if (!mirrors_) {
-    KADENZA_CO_TRY(const auto common, co_await documents_.read(std::string(kCommonList), deadline_));
-    found.read.push_back({std::string(kCommonList), common.document});
-  }
+  KADENZA_CO_TRY(const auto found, co_await shards(std::move(who)));
   for (const auto& shard : found.read) {
     if (is_listed(*shard.index, id)) KADENZA_CO_TRY_VOID(co_await edit(shard.name, unlisting(id)));
   }

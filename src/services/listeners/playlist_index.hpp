@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "core/feature_level.hpp"
 #include "core/listeners/playlists.hpp"
 #include "services/listeners/last_known_store.hpp"
 #include "services/listeners/playlist_document.hpp"
@@ -17,9 +16,9 @@ namespace kadenza::services::listeners {
 /// Each owner has an index of their playlists, which is also their shard of the shared list; a directory
 /// names the owners who have shared one. Only creation lists a playlist, so no late summary brings a removed
 /// one back. Name, comment and visibility are mirrored under the stamps that they have in the playlist, so
-/// the index converges to the same values whichever summary is written last. Older nodes neither read the
-/// directory nor update mirrors: below kPartitionTolerance there are no mirrors, and the common list that
-/// those nodes read is written too.
+/// the index converges to the same values whichever summary is written last. Earlier releases stored no
+/// mirrors, and a common list instead of the directory. That list is still read for its owners, but not
+/// written.
 ///
 /// An index is a hint: an entry goes only when its playlist is known to be removed. Made for one operation;
 /// `documents` outlives it.
@@ -28,8 +27,7 @@ class PlaylistIndex {
   template <class T = void>
   using Async = core::Task<core::Result<T>>;
 
-  PlaylistIndex(LastKnownStore& documents, core::FeatureLevel level, core::Receipt receipt,
-                core::Deadline deadline);
+  PlaylistIndex(LastKnownStore& documents, core::Receipt receipt, core::Deadline deadline);
 
   /// The user's own playlists and the shared ones of others, by id. Shards that cannot be read are skipped,
   /// but an empty result is an error unless the reads were complete.
@@ -58,10 +56,8 @@ class PlaylistIndex {
   };
   Async<Shards> shards(core::Principal who);
   Async<> edit(std::string name, Store::Change change);
-  Async<> update_common_list(core::PlaylistId id, const v1::PlaylistSummary& summary);
 
   LastKnownStore& documents_;
-  const bool mirrors_;
   const core::Receipt receipt_;
   const core::Deadline deadline_;
 };

@@ -17,7 +17,7 @@ namespace {
 /// After this time, the edit of a record has been applied or has failed.
 constexpr auto kRemovalSettled = std::chrono::minutes(10);
 
-/// A record is split over the fields ID/000, ID/001 and so on, since older nodes refuse longer values.
+/// A record is split over the fields ID/000, ID/001 and so on.
 std::vector<LoggedRemoval> all_removals(const Document& log) {
   std::map<std::string, std::string> joined;
   for (const auto& [key, field] : log.fields.entries()) {

@@ -4,11 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "core/features.hpp"
 #include "core/identity.hpp"
-#include "core/message_ids.hpp"
 #include "rules/smart/nsp.hpp"
-#include "services/crdt/codec.hpp"
 #include "services/documents/edit.hpp"
 #include "services/listeners/deleted_playlists.hpp"
 #include "services/listeners/fields.hpp"
@@ -93,37 +90,11 @@ bool publishes(const PlaylistEdit& edit) {
 }
 
 /// Nobody edits the songs of a smart playlist, so a collaborative one is just shared.
-Result<void> prepare_smart_edit(PlaylistEdit& edit, core::FeatureLevel level) {
+Result<void> prepare_smart_edit(PlaylistEdit& edit) {
   if (edit.visibility == Visibility::kCollaborative) edit.visibility = Visibility::kShared;
   if (!edit.rules) return {};
   KADENZA_TRY(edit.rules, rules::smart::canonical_rules(*edit.rules));
-  if (level >= core::kHolds) return {};
-  constexpr std::size_t kOlderRulesMax = 300;
-  KADENZA_TRY(const auto file, rules::smart::parse_nsp(*edit.rules));
-  std::size_t count = 0;
-  file.rules.root.visit([&count](const rules::smart::Rule& rule) { count += rule.rules.size(); });
-  if (count > kOlderRulesMax) {
-    return core::fail(
-        core::Errc::kTooLarge,
-        core::message(
-            "smart_many_rules_need_upgrade",
-            "Nodes of older releases cannot read more than {} rules. Use fewer, or upgrade all nodes.",
-            kOlderRulesMax));
-  }
-  if (edit.rules->size() <= crdt::kValueBytesMax) return {};
-  return core::fail(core::Errc::kTooLarge, core::message("smart_rules_need_upgrade",
-                                                         "Nodes of older releases cannot read rules of over "
-                                                         "{} bytes. Use fewer rules, or upgrade all nodes.",
-                                                         crdt::kValueBytesMax));
-}
-
-/// Older nodes would show it as an empty playlist and add songs to it.
-Result<void> check_smart_level(core::FeatureLevel level) {
-  if (level >= core::kImportedHistory) return {};
-  return core::fail(core::Errc::kUnavailable,
-                    core::message(core::message_ids::kSmartPlaylistsNeedUpgrade,
-                                  "Smart playlists need Kadenza 0.5 or later on every node. “kadenza cluster "
-                                  "members” names those to upgrade."));
+  return {};
 }
 
 Result<void> remove_document(Document& document, const NextStamp& next) {
@@ -237,7 +208,7 @@ Result<v1::PlaylistSummary> restorable_header(const Document& copy, const core::
 }  // namespace
 
 Task<Result<std::vector<PlaylistInfo>>> StoredListeners::playlists(Principal who, Deadline deadline) {
-  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  PlaylistIndex index(documents_, who.receipt, deadline);
   KADENZA_CO_TRY(auto list, co_await index.list(who));
   std::multimap<std::string, PlaylistInfo> by_name;
   for (auto& info : list) {
@@ -287,8 +258,7 @@ Task<Result<LastKnownStore::Known>> StoredListeners::readable_playlist(Principal
   KADENZA_CO_TRY(auto known, co_await documents_.read(playlist_document(id), deadline, who.receipt));
   if (readable_header(*known, who)) co_return known;
   if (!known.complete && !known->removed) co_return unproven();
-  PlaylistIndex index(documents_, feature_level(), {},
-                      std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
+  PlaylistIndex index(documents_, {}, std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
   if (known->removed) {
     (void)co_await index.remove_wherever_listed(id, who);
   } else if (auto summary = playlist_header(*known)) {
@@ -315,8 +285,7 @@ Task<Result<core::Playlist>> StoredListeners::read_playlist(Principal who, Playl
   KADENZA_CO_TRY(auto playlist,
                  co_await load_playlist(id, *document, chosen.selection, who, songs, summary, deadline));
   // Concurrent edits and changes to the library outdate a summary.
-  PlaylistIndex index(documents_, feature_level(), {},
-                      std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
+  PlaylistIndex index(documents_, {}, std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
   if (document.complete)
     (void)co_await index.repair(id, *document, std::move(summary),
                                 chosen.complete && (grouped || !playlist.info.smart));
@@ -354,8 +323,7 @@ Task<Result<core::Playlist>> StoredListeners::create_playlist(Principal who, Pla
   if (content.rules) {
     if (content.replace && content.replace->empty()) content.replace.reset();
     if (edits_songs(content)) co_return smart_playlist_read_only();
-    KADENZA_CO_TRY_VOID(prepare_smart_edit(content, feature_level()));
-    KADENZA_CO_TRY_VOID(check_smart_level(feature_level()));
+    KADENZA_CO_TRY_VOID(prepare_smart_edit(content));
     SmartPlaylists::Request request{who, std::nullopt, *content.rules, true};
     KADENZA_CO_TRY(chosen, co_await smart_.evaluate(std::move(request), deadline));
   }
@@ -371,7 +339,7 @@ Task<Result<core::Playlist>> StoredListeners::create_playlist(Principal who, Pla
   v1::PlaylistSummary summary;
   KADENZA_CO_TRY(auto playlist,
                  co_await load_playlist(id, *document, chosen.selection, who, songs, summary, deadline));
-  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  PlaylistIndex index(documents_, who.receipt, deadline);
   Result<void> added;
   if (publishes(content)) added = co_await index.add_owner(summary.owner());
   if (added) added = co_await index.add(id, *document, summary);
@@ -399,7 +367,7 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   std::ranges::sort(context.hidden);
   SmartSelection chosen;
   if (const auto* stored = playlist_rules(*before)) {
-    KADENZA_CO_TRY_VOID(prepare_smart_edit(edit, feature_level()));
+    KADENZA_CO_TRY_VOID(prepare_smart_edit(edit));
     SmartPlaylists::Request request{who, id, edit.rules.value_or(*stored), edit.rules.has_value()};
     auto evaluated = co_await smart_.evaluate(std::move(request), deadline);
     if (evaluated) chosen = std::move(evaluated->selection);
@@ -419,7 +387,7 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   KADENZA_CO_TRY_VOID(co_await save_removal(documents_, id, *before, record, who, deadline));
   const auto planned = record.removal.SerializeAsString();
 
-  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  PlaylistIndex index(documents_, who.receipt, deadline);
   if (publishes(edit)) KADENZA_CO_TRY_VOID(co_await index.add_owner(summary.owner()));
   Store::Change change = [&](Document& document, const NextStamp& next) -> Result<void> {
     KADENZA_TRY_VOID(check_may_edit(document, who, edit));
@@ -451,7 +419,7 @@ Task<Result<void>> StoredListeners::remove_playlist(Principal who, PlaylistId id
   Store::Change change = remove_document;
   KADENZA_CO_TRY_VOID(
       co_await documents_.edit(playlist_document(id), std::move(change), deadline, who.receipt));
-  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  PlaylistIndex index(documents_, who.receipt, deadline);
   KADENZA_CO_TRY_VOID(co_await index.remove(id, header.owner()));
   DeletedPlaylists earlier(documents_, clock_.wall_now(), {},
                            std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
@@ -505,7 +473,7 @@ Task<Result<core::Playlist>> StoredListeners::restore_playlist(Principal who, Pl
   if (!playlist_header(copy)) co_return co_await playlist(who, new_id, deadline);
   KADENZA_CO_TRY(const auto header, restorable_header(copy, who));
   KADENZA_CO_TRY(const auto document, co_await deleted.restore(id, copy));
-  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  PlaylistIndex index(documents_, who.receipt, deadline);
   KADENZA_CO_TRY_VOID(co_await index.add(new_id, *document, header));
   auto owner = playlist_owner(header, who.receipt);
   KADENZA_CO_TRY_VOID(co_await deleted.erase(id, std::move(owner)));

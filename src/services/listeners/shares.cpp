@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "core/features.hpp"
 #include "core/groups.hpp"
 #include "core/sha256.hpp"
 #include "listeners.pb.h"
@@ -15,8 +14,8 @@
 #include "services/listeners/stored_listeners.hpp"
 
 // A user's shares are in one document. Each link has another, named by its token, that points to the owner;
-// removing that one is final, so no concurrent edit revives a revoked link. From kPartitionTolerance on, an
-// edit writes the description and the expiry to fields of their own, so that it leaves the rest alone.
+// removing that one is final, so no concurrent edit revives a revoked link. An edit writes the
+// description and the expiry to fields of their own, so that it leaves the rest alone.
 namespace kadenza::services::listeners {
 namespace {
 
@@ -113,18 +112,11 @@ Result<void> apply_share_edit(const core::ShareEdit& edit, v1::Share& share) {
   return {};
 }
 
-Result<void> write_share_edit(const core::ShareEdit& edit, const std::string& id, bool separately,
-                              Document& document, const NextStamp& next) {
+Result<void> write_share_edit(const core::ShareEdit& edit, const std::string& id, Document& document,
+                              const NextStamp& next) {
   auto saved = parsed<v1::Share>(document, share_field(id));
   if (!saved) return no_such_share();
   KADENZA_TRY_VOID(apply_share_edit(edit, *saved));
-  // Another node may have learnt of the feature level first.
-  separately |= document.fields.find(description_field(id)) != nullptr ||
-                document.fields.find(expiry_field(id)) != nullptr;
-  if (!separately) {
-    document.fields.put(share_field(id), saved->SerializeAsString(), next());
-    return {};
-  }
   v1::Share description;
   description.set_description(saved->description());
   if (edit.description) document.fields.put(description_field(id), description.SerializeAsString(), next());
@@ -187,12 +179,6 @@ Task<core::SharePolicy> StoredListeners::known_share_policy(Deadline deadline) {
 
 Task<Result<void>> StoredListeners::set_share_policy(Principal who, core::SharePolicy policy,
                                                      Deadline deadline) {
-  if (feature_level() < core::kHolds) {
-    co_return core::fail(Errc::kConflict,
-                         core::message("share_policy_needs_upgrade",
-                                       "Limits on public links need Kadenza 0.6 or later on every node. "
-                                       "“kadenza cluster members” names those to upgrade."));
-  }
   Store::Change change = [&](Document& document, const NextStamp& next) {
     v1::SharePolicy saved;
     saved.set_disabled(!policy.enabled);
@@ -266,9 +252,8 @@ Task<Result<Share>> StoredListeners::create_share(Principal who, std::vector<cor
 
 Task<Result<Share>> StoredListeners::edit_share(Principal who, std::string id, core::ShareEdit edit,
                                                 Deadline deadline) {
-  const bool separately = feature_level() >= core::kPartitionTolerance;
   Store::Change change = [&](Document& document, const NextStamp& next) {
-    return write_share_edit(edit, id, separately, document, next);
+    return write_share_edit(edit, id, document, next);
   };
   KADENZA_CO_TRY(const auto document, co_await documents_.edit(user_document("shares", who),
                                                                std::move(change), deadline, who.receipt));
@@ -365,7 +350,7 @@ Task<Result<OpenedShare>> StoredListeners::resolve_share(std::string token, bool
   // A node that is cut off goes by what it last knew, as it does for a revocation. Any other must know the
   // limits before it serves a link.
   core::SharePolicy policy;
-  if (list.complete && feature_level() >= core::kHolds) {
+  if (list.complete) {
     KADENZA_CO_TRY(policy, co_await share_policy(deadline));
   } else {
     policy = co_await known_share_policy(deadline);

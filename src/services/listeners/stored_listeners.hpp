@@ -12,7 +12,6 @@
 
 #include <boost/asio/any_io_executor.hpp>
 
-#include "core/feature_level.hpp"
 #include "core/listeners.hpp"
 #include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
@@ -44,14 +43,12 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
     const core::Clock& clock;
     core::Random& random;  ///< used by nobody else; unpredictable in production, since it makes share links
     std::function<core::Result<Principal>(std::string_view user)> principal_of;  ///< of an enabled account
-    std::function<core::FeatureLevel()> feature_level = {};  ///< of the cluster; empty: the highest
     boost::asio::any_io_executor blocking = {};  ///< for evaluating smart playlists; null: the caller's
   };
   explicit StoredListeners(Dependencies dependencies)
       : library_(dependencies.library),
         clock_(dependencies.clock),
         principal_of_(std::move(dependencies.principal_of)),
-        feature_level_(std::move(dependencies.feature_level)),
         documents_(dependencies.store),
         annotations_(dependencies.store, library_, clock_),
         plays_(annotations_),
@@ -154,7 +151,6 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
 
   Async<core::Playlist> read_playlist(Principal who, core::PlaylistId id, bool grouped, Deadline deadline);
   Async<core::PlaylistInfo> recount(Principal who, core::PlaylistInfo listed, Deadline deadline);
-  core::FeatureLevel feature_level() const;
   core::Digest random_id() {
     const std::lock_guard lock(random_mutex_);
     core::Digest id;
@@ -165,7 +161,6 @@ class StoredListeners final : public core::Listeners, public rules::importing::J
   core::MusicLibrary& library_;
   const core::Clock& clock_;
   const std::function<core::Result<Principal>(std::string_view)> principal_of_;
-  const std::function<core::FeatureLevel()> feature_level_;
   LastKnownStore documents_;
   AnnotationCache annotations_;
   PlayWriter plays_;

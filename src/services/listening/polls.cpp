@@ -50,7 +50,6 @@ std::uint64_t version_of(const core::PollReply& reply) {
     version.add(one.user, one.device, one.chosen_by, one.volume.has_value(), one.volume.value_or(0),
                 one.online);
   for (const auto& one : reply.session->participants) {
-    // Without a timer, the version is the same as on older nodes.
     if (one.sleep.after_song || one.sleep.at != core::WallTime())
       version.add(one.user, listeners::milliseconds_of(one.sleep.at), one.sleep.after_song);
   }
@@ -166,7 +165,7 @@ bool Sessions::watch_session(const Principal& who, const core::Device& device, c
   return true;
 }
 
-/// Any participant's poll does this, because the device that plays may use an older node.
+/// Any participant's poll does this.
 void Sessions::keep_open(const Principal& host) {
   const auto name = session_document(host);
   const auto snapshot = documents_->watch(name);

@@ -84,7 +84,7 @@ void read_guests(const Document& document, SessionState& state) {
   }
 }
 
-/// An older node opens a session without replacing the record, so one from before the opening does not count.
+/// Earlier releases stored an opening without a record, so one from before the opening does not count.
 std::optional<core::WallTime> read_sounded(const Document& document) {
   const auto* time = document.fields.find("sounded");
   if (time == nullptr || document.fields.find("opening") == nullptr) return std::nullopt;

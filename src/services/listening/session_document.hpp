@@ -49,7 +49,7 @@ struct SessionState {
   stored::Timeline anchor;
   bool from_app = false;
   stored::Opening opening;
-  std::optional<core::WallTime> sounded;  ///< none if only older nodes have served this opening
+  std::optional<core::WallTime> sounded;  ///< none for an opening that an earlier release stored
   core::Participant host;                 ///< without account and user
   std::vector<core::Participant> guests;  ///< without user
   std::set<std::string> removed;          ///< accounts

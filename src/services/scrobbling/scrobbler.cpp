@@ -204,7 +204,6 @@ Scrobbler::Async<> Scrobbler::report_playing(core::Principal who, core::NowPlayi
 }
 
 core::Result<ServiceConfig> Scrobbler::usable_config(Service service) const {
-  KADENZA_TRY_VOID(parts_.check_level());
   KADENZA_TRY(ServiceConfig config, connections_.config(service));
   if (service == Service::kLastFm && config.api_key.empty()) {
     return core::fail(
@@ -255,7 +254,6 @@ Scrobbler::Async<HttpReply> Scrobbler::request_for(core::Principal who, Service 
 }
 
 Scrobbler::Async<> Scrobbler::store(core::Principal who, std::function<core::Result<void>()> write) {
-  KADENZA_CO_TRY_VOID(parts_.check_level());
   KADENZA_CO_TRY_VOID(co_await core::run_on(parts_.blocking, write));
   const bool replicated = co_await connections_.replicate();
   if (!replicated) who.receipt.note_unreplicated();

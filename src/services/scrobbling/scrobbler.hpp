@@ -44,7 +44,6 @@ class Scrobbler final : public core::Scrobbling {
     const core::Clock& clock;
     boost::asio::any_io_executor blocking;
     std::filesystem::path queue_file;
-    std::function<core::Result<void>()> check_level;  ///< why the cluster cannot store connections yet
     QueueLimits limits = {};
     std::string public_url = {};  ///< the contact for ListenBrainz unless an admin sets one; may be empty
   };

@@ -20,7 +20,6 @@
 #include <gtest/gtest.h>
 
 #include "core/amendments.hpp"
-#include "core/features.hpp"
 #include "core/holds.hpp"
 #include "core/random.hpp"
 #include "core/sha256.hpp"
@@ -105,8 +104,7 @@ class ReplicatedFormats : public ::testing::Test {
   }
   core::Digest digest() { return core::sha256(std::to_string(random_.next())); }
 
-  /// The limits of 0.5.0.
-  static void expect_old_nodes_read(const crdt::LwwMap& map) {
+  static void expect_within_limits(const crdt::LwwMap& map) {
     for (const auto& [key, entry] : map.entries()) {
       EXPECT_LE(key.size(), crdt::kKeyBytesMax);
       EXPECT_LE(entry.value.value_or("").size(), crdt::kValueBytesMax);
@@ -254,7 +252,7 @@ class ReplicatedClusterDocument : public ReplicatedFormats {
     EXPECT_TRUE(reader->merge(writer->take_delta().value()));
     read_ = reader->view();
     EXPECT_EQ(read_->digest, writer->view()->digest);
-    for (const auto part : kMaps) expect_old_nodes_read(read_->state.*part);
+    for (const auto part : kMaps) expect_within_limits(read_->state.*part);
     return accepted;
   }
 
@@ -393,20 +391,10 @@ class ReplicatedPersonalData : public ReplicatedFormats {
     for_seeds(40, [&] {
       sim::MemoryDocumentStore stored;
       services::listeners::LocalStore store(stored, clock_, 1);
-      const auto level = one_in(2) ? core::kImportedHistory : core::kHolds;
-      const Listeners::Dependencies parts{store,
-                                          library_,
-                                          clock_,
-                                          random_,
-                                          [this](std::string_view) { return ana_; },
-                                          [level] { return level; }};
+      const Listeners::Dependencies parts{store, library_, clock_, random_,
+                                          [this](std::string_view) { return ana_; }};
       Listeners writer(parts), reader(parts);
-      const bool accepted = write(writer, reader);
-      if (level == core::kHolds) return accepted;
-      const auto all = run(stored.page({}, 1000)).value();
-      for (const auto& one : all)
-        expect_old_nodes_read(services::documents::decode(one.state.value()).value().fields);
-      return accepted;
+      return write(writer, reader);
     });
   }
 

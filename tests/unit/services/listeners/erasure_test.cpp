@@ -10,11 +10,12 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "core/features.hpp"
 #include "core/spawn.hpp"
 #include "core/system_timers.hpp"
+#include "listeners.pb.h"
 #include "services/documents/codec.hpp"
 #include "services/listeners/eraser.hpp"
+#include "services/listeners/fields.hpp"
 #include "services/listeners/local_store.hpp"
 #include "services/listeners/stored_listeners.hpp"
 #include "sim/memory_document_store.hpp"
@@ -23,7 +24,7 @@
 namespace kadenza::services::listeners {
 namespace {
 
-class Erasure : public ::testing::TestWithParam<core::FeatureLevel> {
+class Erasure : public ::testing::Test {
  protected:
   using States = std::map<core::DocumentId, std::string>;
   static constexpr auto kNoDeadline = core::Deadline::max();
@@ -36,6 +37,20 @@ class Erasure : public ::testing::TestWithParam<core::FeatureLevel> {
     return result.get();
   }
 
+  /// As earlier releases stored a shared playlist.
+  void add_to_common_list(const core::Principal& owner, core::PlaylistId id, const std::string& name) {
+    kadenza::listeners::v1::PlaylistSummary summary;
+    summary.set_name(name);
+    summary.mutable_owner()->set_user(owner.user);
+    summary.mutable_owner()->set_account_id(owner.account_id);
+    const Store::Change change = [&](Document& common, const NextStamp& next) {
+      common.fields.put('l' + raw(id), {}, next());
+      common.fields.put('s' + raw(id), summary.SerializeAsString(), next());
+      return core::Result<void>();
+    };
+    ASSERT_TRUE(finish(store.edit("playlists", change, kNoDeadline)));
+  }
+
   /// Stores one of everything, with `text` wherever a user can write one.
   void use_everything(const core::Principal& who, const std::string& text) {
     const auto item = core::ItemRef::of(song);
@@ -44,7 +59,8 @@ class Erasure : public ::testing::TestWithParam<core::FeatureLevel> {
       content.name = text;
       content.visibility = visibility;
       content.add = {song};
-      ASSERT_TRUE(finish(listeners.create_playlist(who, content, kNoDeadline)));
+      const auto id = finish(listeners.create_playlist(who, content, kNoDeadline)).value().info.id;
+      if (visibility == core::Visibility::kShared) add_to_common_list(who, id, text);
     }
     ASSERT_TRUE(finish(listeners.mark(who, {{item, true, 4, {}}}, kNoDeadline)));
     const std::vector<core::Play> plays{{song, clock.wall_now()},
@@ -76,7 +92,7 @@ class Erasure : public ::testing::TestWithParam<core::FeatureLevel> {
   sim::MemoryDocumentStore stored;
   LocalStore store{stored, clock, 1};
   core::SeededRandom random{1};
-  StoredListeners listeners{{store, library, clock, random, nullptr, [] { return GetParam(); }}};
+  StoredListeners listeners{{store, library, clock, random, nullptr}};
   std::vector<std::string> removed;
   Eraser standalone{{stored, clock, timers, [this] { return removed; }}};
   Eraser eraser{{stored, clock, timers, [this] { return removed; },
@@ -87,7 +103,7 @@ class Erasure : public ::testing::TestWithParam<core::FeatureLevel> {
                  }}};
 };
 
-TEST_P(Erasure, TakesEverythingOfOneAccountAndNothingOfOthersWithItsName) {
+TEST_F(Erasure, TakesEverythingOfOneAccountAndNothingOfOthersWithItsName) {
   for (const char* id : {"", "2"}) {
     use_everything({"bea", core::Role::kListener, id}, "kept");
     use_everything({"ana", core::Role::kListener, std::string("other") + id}, "kept");
@@ -122,7 +138,7 @@ TEST_P(Erasure, TakesEverythingOfOneAccountAndNothingOfOthersWithItsName) {
   }
 }
 
-TEST_P(Erasure, OnAStandaloneNodeLeavesNoTombstoneThatCouldHitAClustersUser) {
+TEST_F(Erasure, OnAStandaloneNodeLeavesNoTombstoneThatCouldHitAClustersUser) {
   use_everything({"ana", core::Role::kListener, ""}, "secret");
   removed.emplace_back("ana");
   ASSERT_TRUE(finish(standalone.sweep()));
@@ -135,9 +151,6 @@ TEST_P(Erasure, OnAStandaloneNodeLeavesNoTombstoneThatCouldHitAClustersUser) {
     EXPECT_FALSE(one.state->contains("secret"));
   }
 }
-
-INSTANTIATE_TEST_SUITE_P(AtLevel, Erasure,
-                         ::testing::Values(core::kExtensibleFormats, core::kPartitionTolerance));
 
 }  // namespace
 }  // namespace kadenza::services::listeners

@@ -12,7 +12,6 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/spawn.hpp"
 #include "services/documents/edit.hpp"
@@ -40,9 +39,7 @@ class PlayCounts : public ::testing::Test {
   /// A node with its own copy of every document.
   struct Replica final : Store {
     Replica(PlayCounts& test, crdt::Writer name)
-        : writer(name),
-          random(name),
-          listeners({*this, test.library, test.clock, random, {}, [this] { return level; }}) {}
+        : writer(name), random(name), listeners({*this, test.library, test.clock, random, {}}) {}
 
     core::Task<core::Result<Read>> read(std::string name, core::Deadline) override {
       Read found{copies[name]};
@@ -61,7 +58,6 @@ class PlayCounts : public ::testing::Test {
     std::map<std::string, Document> copies;
     std::size_t fields_read = 0;
     std::size_t edits_left = SIZE_MAX;
-    core::FeatureLevel level = core::kImportedHistory;
     crdt::Writer writer;
     core::SeededRandom random;
     StoredListeners listeners;
@@ -141,14 +137,6 @@ TEST_F(PlayCounts, ImplausibleValuesAreClampedOrLeftOut) {
   ASSERT_TRUE(add_counts(one, {{song, UINT32_MAX, 0, kNow + 24h}, {second, 2, 5, core::WallTime(1ms)}}));
   EXPECT_EQ(seen(one)->base_count(song), (core::BaseCount{song, core::kBasePlaysMax, 0, std::nullopt}));
   EXPECT_EQ(seen(one)->base_count(second), (core::BaseCount{second, 2, 2, std::nullopt}));
-}
-
-TEST_F(PlayCounts, NoNewDocumentsAreWrittenWhileOlderNodesCouldNotEraseThem) {
-  one.level = core::kImportedHistory - 1;
-  EXPECT_EQ(add_counts(one, {{song, 5}}).error().code, core::Errc::kConflict);
-  ASSERT_TRUE(play(one, many_plays(2'000, 1h)));
-  ASSERT_TRUE(play(one, {{song, kNow}}));
-  EXPECT_EQ(one.copies.size(), 2U);  // the month and the head
 }
 
 TEST_F(PlayCounts, AScrobbleDoesNotReadTheEarlierPlaysOfABusyMonth) {

@@ -11,7 +11,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/features.hpp"
 #include "core/spawn.hpp"
 #include "rules/smart/nsp.hpp"
 #include "services/listeners/local_store.hpp"
@@ -35,7 +34,7 @@ class SmartPlaylistsTest : public ::testing::Test {
     Node(SmartPlaylistsTest& test, crdt::Writer writer)
         : store(test.disk, test.clock, writer),
           random(writer),
-          listeners({store, library, test.clock, random, nullptr, [&test] { return test.level; }}) {}
+          listeners({store, library, test.clock, random, nullptr}) {}
 
     testing::FakeLibrary library;
     LocalStore store;
@@ -121,7 +120,6 @@ class SmartPlaylistsTest : public ::testing::Test {
 
   const core::Principal ana{"ana", core::Role::kListener, "id1"}, ben{"ben"};
   testing::ManualClock clock;
-  core::FeatureLevel level = core::kFeatureLevel;
   sim::MemoryDocumentStore disk;
   Node one{*this, 1}, other{*this, 2};
   core::Song a = testing::make_song("A", "The Gulls", "Studio", "1");
@@ -303,13 +301,6 @@ TEST_F(SmartPlaylistsTest, CyclesAndLongChainsAreRefusedButEndWhenStored) {
   ASSERT_TRUE(await(other.store.edit(playlist_document(first), change, kNoDeadline)));
   EXPECT_EQ(read(one, ana, first), "A");
   EXPECT_EQ(read(one, ana, chain[1]), "A");
-}
-
-TEST_F(SmartPlaylistsTest, WaitsForItsFeatureLevel) {
-  level = core::kImportedHistory - 1;
-  EXPECT_EQ(shown(create(ana, all(""))), "smart_playlists_need_upgrade");
-  EXPECT_TRUE(await(one.listeners.playlists(ana, kNoDeadline)).value().empty());
-  EXPECT_EQ(preview(""), "ABCD");
 }
 
 TEST(Nsp, IsReadAsPeopleWriteItAndWrittenInOneForm) {

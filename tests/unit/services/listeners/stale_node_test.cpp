@@ -9,12 +9,10 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "core/features.hpp"
 #include "core/spawn.hpp"
 #include "services/documents/codec.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/local_store.hpp"
-#include "services/listeners/playlist_index.hpp"
 #include "services/listeners/stored_listeners.hpp"
 #include "sim/memory_document_store.hpp"
 #include "support/fake_library.hpp"
@@ -42,8 +40,7 @@ class StaleNode : public ::testing::Test {
         : local(disk, test.clock, writer),
           random(writer),
           listeners({*this, test.library, test.clock, random,
-                     [](std::string_view user) { return core::Principal{std::string(user)}; },
-                     [&test] { return test.level; }}) {}
+                     [](std::string_view user) { return core::Principal{std::string(user)}; }}) {}
 
     core::Task<core::Result<Read>> read(std::string name, core::Deadline deadline) override {
       KADENZA_CO_TRY(auto found, co_await local.read(name, deadline));
@@ -134,7 +131,6 @@ class StaleNode : public ::testing::Test {
 
   const core::Principal ana{"ana"}, ben{"ben"};
   Clock clock;
-  core::FeatureLevel level = core::kPartitionTolerance;
   testing::FakeLibrary library;
   const core::SongId song = library.add("first", {}), second = library.add("second", {});
   Node one{*this, 1}, other{*this, 2};
@@ -181,7 +177,6 @@ TEST_F(StaleNode, TwoRestoresOfADeletedPlaylistGiveOne) {
 }
 
 TEST_F(StaleNode, ServesNoLinkWhileOnlyTheLimitsAreUnknown) {
-  level = core::kHolds;
   const auto share = call(one.listeners.create_share(ana, {core::ItemRef::of(song)}, {}, kForever)).value();
   heal();
   ASSERT_TRUE(call(one.listeners.set_share_policy(ana, {false, 0}, kForever)));
@@ -317,19 +312,14 @@ TEST_F(StaleNode, DatesDoNotComeFromStamps) {
 }
 
 TEST_F(StaleNode, SavingASharedPlaylistDoesNotUndoItsRemoval) {
-  for (const auto tried : {core::kExtensibleFormats, core::kPartitionTolerance}) {
-    level = tried;
-    const auto id = create(ana, Visibility::kShared).value().info.id;
-    heal();
-    ASSERT_TRUE(call(one.listeners.remove_playlist(ana, id, kForever)));
-    ASSERT_TRUE(change(other, id, &Edit::visibility, Visibility::kShared));
-    heal();
-    EXPECT_TRUE(listed(one, ana).empty());
-    EXPECT_TRUE(listed(other, ben).empty());
-    // Older nodes read the common list, from which the next read drops it.
-    EXPECT_EQ(call(one.listeners.playlist(ben, id, kForever)).error().code, core::Errc::kNotFound);
-    EXPECT_TRUE(listed_playlists(call(one.read("playlists", kForever)).value().document).empty());
-  }
+  const auto id = create(ana, Visibility::kShared).value().info.id;
+  heal();
+  ASSERT_TRUE(call(one.listeners.remove_playlist(ana, id, kForever)));
+  ASSERT_TRUE(change(other, id, &Edit::visibility, Visibility::kShared));
+  heal();
+  EXPECT_TRUE(listed(one, ana).empty());
+  EXPECT_TRUE(listed(other, ben).empty());
+  EXPECT_EQ(call(one.listeners.playlist(ben, id, kForever)).error().code, core::Errc::kNotFound);
 }
 
 TEST_F(StaleNode, ALateSummaryNeitherListsAPrivatePlaylistNorRenamesItBack) {
@@ -344,16 +334,26 @@ TEST_F(StaleNode, ALateSummaryNeitherListsAPrivatePlaylistNorRenamesItBack) {
 }
 
 TEST_F(StaleNode, AnEntryGoesWhenItsPlaylistIsFoundPrivateButNotWhenNothingIsFound) {
-  level = core::kExtensibleFormats;
   const auto id = create(ana, Visibility::kShared).value().info.id;
-  for (const auto* name : {"playlists", "playlists//ana"}) deliver(one, other, documents::document_id(name));
+  const auto summary =
+      *call(one.read("playlists//ana", kForever)).value().document.fields.find('s' + raw(id));
+  // As earlier releases stored it: in the common list too, without mirrors and without the directory.
+  const Store::Change list_as_shared = [&](Document& list, const NextStamp& next) {
+    list.fields.put('l' + raw(id), {}, next());
+    list.fields.put('s' + raw(id), summary, next());
+    list.fields.remove('v' + raw(id), next());
+    return core::Result<void>();
+  };
+  for (const auto* name : {"playlists", "playlists//ana"}) {
+    ASSERT_TRUE(call(one.edit(name, list_as_shared, kForever)));
+    deliver(one, other, documents::document_id(name));
+  }
   EXPECT_FALSE(call(other.listeners.playlist(ben, id, kForever)));
-  EXPECT_EQ(listed(other, ben).size(), 1U);  // as older releases left it: without the directory
+  EXPECT_EQ(listed(other, ben).size(), 1U);
 
-  heal();
   ASSERT_TRUE(change(one, id, &Edit::visibility, Visibility::kPrivate));
-  ASSERT_TRUE(change(other, id, &Edit::add, std::vector{song}));
-  heal();
+  ASSERT_TRUE(call(one.edit("playlists//ana", list_as_shared, kForever)));  // a late summary
+  ASSERT_EQ(listed(one, ben).size(), 1U);
   EXPECT_EQ(call(one.listeners.playlist(ben, id, kForever)).error().code, core::Errc::kNotFound);
   EXPECT_TRUE(listed(one, ben).empty());
 }
@@ -366,16 +366,13 @@ TEST_F(StaleNode, OneUsersFullListStopsNobodyElseFromSharing) {
       document.fields.put("x" + std::to_string(i), std::string(1'000, 'x'), next());
     return core::Result<void>();
   };
-  for (const auto* name : {"playlists", "playlists//ana"}) ASSERT_TRUE(call(one.edit(name, fill, kForever)));
+  ASSERT_TRUE(call(one.edit("playlists//ana", fill, kForever)));
 
   const auto before = one.disk.states();
   EXPECT_EQ(create(ana, Visibility::kShared, comment).error().code, core::Errc::kTooLarge);
   for (const auto& [id, state] : one.disk.states())
     EXPECT_TRUE(before.contains(id) || documents::decode(state).value().removed);
-  for (const auto tried : {core::kExtensibleFormats, core::kPartitionTolerance}) {
-    level = tried;
-    ASSERT_TRUE(create(ben, Visibility::kShared, comment));
-  }
+  for (int i = 0; i < 2; ++i) ASSERT_TRUE(create(ben, Visibility::kShared, comment));
   EXPECT_EQ(listed(one, ana).size(), 3U);
   ASSERT_TRUE(change(one, first, &Edit::visibility, Visibility::kPrivate));
   EXPECT_EQ(listed(one, ben).size(), 2U);

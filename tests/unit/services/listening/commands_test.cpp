@@ -278,7 +278,7 @@ TEST_F(SessionCommands, AGuestsCommandsDoNotKeepASilentSessionOpen) {
   EXPECT_FALSE(error_of("bea", {.action = kOutput}));
 }
 
-TEST_F(SessionCommands, AnOlderNodesOpeningCountsFromItsCommand) {
+TEST_F(SessionCommands, AnOpeningStoredWithoutASoundRecordCountsFromItsCommand) {
   sounds = false;
   clock.elapsed += 2h;
   auto commands = read_session(document).commands;

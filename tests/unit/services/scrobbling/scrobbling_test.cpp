@@ -100,8 +100,7 @@ class Scrobbling : public ::testing::Test {
 
   std::unique_ptr<Scrobbler> start(const char* file, QueueLimits limits = {}) {
     return std::make_unique<Scrobbler>(Scrobbler::Parts{history, library, *book, web, clock,
-                                                        io.get_executor(), folder.path() / file,
-                                                        [this] { return level; }, limits});
+                                                        io.get_executor(), folder.path() / file, limits});
   }
 
   void connect(const core::Principal& who, const char* token) {
@@ -165,7 +164,6 @@ class Scrobbling : public ::testing::Test {
        [](std::string_view user) -> Result<core::Principal> { return core::Principal{std::string(user)}; }}};
   std::shared_ptr<accounts::FileBook> book =
       accounts::FileBook::open(folder.path() / "accounts", clock).value().book;
-  Result<void> level;
   std::unique_ptr<Scrobbler> node;
 };
 
@@ -386,15 +384,6 @@ TEST_F(Scrobbling, NowPlayingIsSentOnceAndNeverRetried) {
   pass(60s);
   EXPECT_EQ(web.playing, Titles{"a"});
   EXPECT_EQ(web.calls.size(), 2U);
-}
-
-TEST_F(Scrobbling, NothingIsStoredOrSentBelowTheFeatureLevel) {
-  level = core::fail(core::Errc::kConflict, "upgrade");
-  EXPECT_EQ(node->status(bo, kBrainz).state, State::kUnavailable);
-  EXPECT_FALSE(run(node->connect(bo, kBrainz, "bo-token", "")));
-  EXPECT_FALSE(run(node->configure(bo, kBrainz, {.url = "https://other.invalid"})));
-  EXPECT_TRUE(run(node->configure(bo, kBrainz, {}))) << "the command shows the settings in this way";
-  EXPECT_TRUE(web.calls.empty());
 }
 
 TEST_F(Scrobbling, LastFmKeepsWhatIsOverTheDailyLimitAndSkipsShortSongs) {
