@@ -29,7 +29,6 @@ class MemoryReferences final : public services::library::FileReferences {
 
   explicit MemoryReferences(MemorySongStore& store) : store_(store) {}
 
-  core::Result<void> check_level() const override { return {}; }
   core::Task<core::Result<std::shared_ptr<services::library::IncomingFile>>> open(
       FolderFile file, std::string owner, core::Deadline deadline) override;
   core::Task<core::Result<void>> flush() override { co_return core::Result<void>(); }

@@ -148,7 +148,7 @@ core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
 }
 
 core::Task<Result<void>> Replicator::check_upload(core::Receipt receipt, core::Deadline deadline) {
-  if (!may_miss_quorum(editing_, receipt) || live_nodes() == 0) co_return co_await check_quorum(deadline);
+  if (!receipt.accepts_unreplicated() || live_nodes() == 0) co_return co_await check_quorum(deadline);
   if (parts_.clock.now() < next_quorum_check_.load()) co_return Result<void>();
   const auto reachable = co_await check_quorum(deadline);
   if (!reachable) next_quorum_check_ = parts_.clock.now() + kQuorumCheckInterval;
@@ -194,7 +194,7 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
 
   const auto audio = record.song.audio;
   auto order = co_await order_of(record.song.id, deadline);
-  if (!may_miss_quorum(editing_, receipt)) receipt = core::Receipt();
+  if (!receipt.accepts_unreplicated()) receipt = core::Receipt();
   if (receipt.accepts_unreplicated() && live_nodes() > 0 && live_nodes() < quorum())
     std::erase_if(order, [](const Candidate& candidate) { return candidate.silent; });
   const bool may_keep = !held && has_room_to_spare(record.song.size);
