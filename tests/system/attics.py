@@ -28,7 +28,6 @@ class Friends:
     def __init__(self, world, *options, others=1, audio=None, prefix=()):
         self.world, self.ana = world, world.join(*options)
         self.bob, *_ = [world.join(*["--audio", audio] * bool(audio), prefix=prefix) for _ in range(others)]
-        wait_for_none(lambda: not world.has_holds(), "the feature level rises")
         self.write({"Tides/1.flac": song(1), "Tides/2.flac": song(2), "Tides/notes.txt": b"notes",
                     "Kept/3.flac": song(3)})
 

@@ -16,7 +16,7 @@ import threading
 import time
 
 import requests
-from kadenza import free_port, run_cli, wait_until
+from kadenza import BINARY, free_port, run_cli, wait_until
 
 REPLICAS = 3
 QUORUM = 2
@@ -62,6 +62,15 @@ class Cluster:
             except TimeoutError:
                 print(f"{[(other.name, id_of(other), other.rpc) for other in nodes]}\n{node.name} knows", node.json("/network"))
                 raise
+
+    def upgrade(self):
+        """All nodes at once."""
+        for node in self.nodes:
+            assert node.stop() == 0
+        for node in self.nodes:
+            node.binary = BINARY
+            node.start()
+        self.wait_complete()
 
     def others(self, *those):
         return [node for node in self.nodes if node not in those]

@@ -28,7 +28,8 @@ JOURNEYS = {line for line in (REPOSITORY / "tests/journeys.txt").read_text().spl
 RELEASES = [commit[:7] for commit in (REPOSITORY / "tests/system/released/commits").read_text().split()]
 RELEASE_FIXTURES = {"first_released_binary": RELEASES[0], "second_released_binary": RELEASES[1],
                     "pre_holds_released_binary": "ee4ac33", "pre_proof_released_binary": "baa607b",
-                    "pre_groups_released_binary": "53add84", "pre_zones_released_binary": "0ea14cc"}
+                    "pre_groups_released_binary": "53add84", "pre_zones_released_binary": "0ea14cc",
+                    "previous_released_binary": RELEASES[-1]}
 
 
 def pytest_configure(config):
@@ -251,6 +252,12 @@ def pre_groups_released_binary():
 def pre_zones_released_binary():
     """The same for 0.8.0, the last release with hot replicas and without zones."""
     return build_released(RELEASE_FIXTURES["pre_zones_released_binary"])
+
+
+@pytest.fixture(scope="session")
+def previous_released_binary():
+    """The same for the last release, the only one that shares a cluster with this program."""
+    return build_released(RELEASES[-1])
 
 
 @pytest.fixture(scope="session", params=RELEASES)

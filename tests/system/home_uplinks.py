@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from cluster import REPLICAS, Cluster, id_of, invite, usable_members, wait_held
 from delayed_lan import DelayedLan
 from hosts import HTTP_PORT, RPC_PORT
-from kadenza import BINARY, wait_until
+from kadenza import wait_until
 
 SONG_RATE = 1e6 / 8  # bytes per second
 BUFFERED_SECONDS = 1  # before a player starts
@@ -78,15 +78,15 @@ def play_at_once(nodes, path):
 class Club:
     """Storing nodes on their own hosts, with unlimited uplinks at first. close() it before the hosts."""
 
-    def __init__(self, hosts, count, round_trip=0, binaries=()):
+    def __init__(self, hosts, count, round_trip=0):
         self.hosts, self.cluster, self.songs = hosts, Cluster(None), 0
         self.nodes = self.cluster.nodes
         self.lan = DelayedLan(round_trip) if round_trip else hosts.lan()
-        for number in range(count):
+        for _ in range(count):
             host = self.lan.connect(hosts.host()) if round_trip else hosts.host(self.lan)
             join = ["--join", invite(self.nodes[0])] if self.nodes else []
             node = host.node("--rpc", f"{host.addresses[0]}:{RPC_PORT}", "--name", host.name, "--http",
-                             f"127.0.0.1:{HTTP_PORT}", *join, binary=dict(binaries).get(number, BINARY))
+                             f"127.0.0.1:{HTTP_PORT}", *join)
             self.nodes.append(node.start())
         ids = {id_of(node) for node in self.nodes}
         for node in self.nodes:

@@ -9,7 +9,7 @@ from fixtures import collection
 from kadenza import wait_until
 from mutagen.ogg import OggPage
 from test_folder_versions import wait_backed_up
-from test_folders import folder, wait_song, write_album
+from test_folders import add_folder, wait_song, write_album
 
 DEBUG = ("--log-level", "debug")
 
@@ -32,7 +32,7 @@ def test_a_backup_and_a_retag_decode_nothing_again(new_node, tmp_path):
     ben, ana = cluster.add(*DEBUG), cluster.add(*DEBUG)
     cluster.wait_complete()
     paths = write_album(music, "One", 0, 3, seconds=12)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
 
     def results(name):
         songs = [wait_song(ana, f"{name} {track}") for track in (1, 2, 3)]

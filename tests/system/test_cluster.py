@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """One library on many nodes: what is uploaded through one is found on and played from all, and survives their end."""
-import base64
 import hashlib
-import json
 import re
 import socket
 import threading
@@ -12,8 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import mutagen
 import pytest
 import requests
-from cluster import (QUORUM, REPLICAS, Cluster, Stopped, at_node, base32, id_of, raw_id,
-                     upload_at_once, wait_held)
+from cluster import QUORUM, REPLICAS, Cluster, Stopped, at_node, base32, id_of, upload_at_once, wait_held
 from kadenza import assert_problem, free_port, run_cli, size_of, wait_until
 
 STAND_INS = 1  # a holder that was slow has one beside it for a while
@@ -96,24 +93,6 @@ def test_who_has_not_computed_a_waveform_yet_counts_as_alive(cluster, next_tune)
     for _ in range(6):  # a copy of some of them is on its way to the entry
         wait_until(asked_too_early, "a song of the other node without a waveform", 60)
     assert [member["healthy"] for member in entry.json("/network")["nodes"] if member["id"] == id_of(holder)] == [True]
-
-
-def test_an_older_nodes_request_for_a_hot_replica_is_answered(cluster, next_tune):
-    nodes = cluster.grow(4)
-    (song, _), = cluster.upload(nodes[0], [next_tune(seconds=3)])
-    holders = cluster.wait_placed(song)
-    other, = cluster.others(*holders)
-    request = json.dumps({"song": base64.b64encode(raw_id(song["id"])).decode()})
-
-    def is_there(node):
-        answer = at_node(holders[1], "rpc", node.name, "Replicas.Copy", request, "--json")
-        assert answer.returncode == 0, answer.stdout + answer.stderr
-        return json.loads(answer.stdout).get("there", False)
-
-    assert is_there(holders[0]) and not is_there(other)
-    other.audio(song["id"])
-    wait_until(lambda: is_there(other), "the song is in the cache")
-    assert set(cluster.holders(song)) == set(holders)
 
 
 def test_the_same_song_again_is_recognised_everywhere(shared_cluster, next_tune):

@@ -6,7 +6,6 @@ import struct
 
 import mutagen
 import pytest
-from cluster import Cluster
 from fixtures import collection
 from fixtures.collection import add_frames, convert, track
 from kadenza import BINARY, assert_problem, wait_until
@@ -243,26 +242,3 @@ def test_songs_of_the_second_release_gain_credits_and_keep_ids_and_stars(new_nod
     assert node.finds(solo, "anne lise") and node.json(f"/songs/{solo['id']}")["album_id"] == solo["album_id"]
     assert sorted(names(user.items("/me/artists", order="starred"))) == ["Anne\u2010Lise", "Ida Berg"]
     assert [album["id"] for album in user.items("/me/albums", order="starred")] == [pair["id"]]
-
-
-@pytest.mark.timeout(300)
-def test_a_node_of_the_second_release_keeps_credits_that_it_does_not_know(new_node, second_released_binary, tmp_path):
-    cluster = Cluster(lambda *options, **more: new_node(*options, binary=second_released_binary, **more))
-    old, new = cluster.grow(2)
-    new.stop()
-    new.binary = BINARY
-    new.start()
-    cluster.wait_complete()
-    both = ["Ida Berg", "Max Roth"]
-    song = new.stored(vorbis(tmp_path / "a.flac", title="A", album="Pair", artist=both, albumartist=both,
-                             performer=[f"{n} {'x' * 90}" for n in range(16)], comment="y" * 1000))
-    wait_until(lambda: old.holds(song) and old.get(f"/albums/{song['album_id']}").ok, "the old node has the song")
-    assert old.request("PATCH", f"/songs/{song['id']}", json={"year": 1999}).ok
-    wait_until(lambda: new.json(f"/songs/{song['id']}")["year"] == 1999, "the correction arrives")
-    old.stop()
-    old.binary = BINARY
-    old.start()
-    for node in (old, new):
-        kept = node.json(f"/songs/{song['id']}")
-        assert (kept["performers"], kept["comment"]) == (song["performers"], song["comment"])
-        assert names(node.json(f"/albums/{song['album_id']}")["artists"]) == both

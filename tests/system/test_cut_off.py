@@ -4,7 +4,7 @@ import functools
 
 import pytest
 from cluster import Cluster, Partition, wait_held
-from kadenza import BINARY, assert_problem, wait_until
+from kadenza import assert_problem, wait_until
 from listening import User, ids, titles
 from proxy import Proxy
 from subsonic import new_app, wait_signed_in
@@ -148,29 +148,17 @@ def test_the_proxy_leaves_its_only_given_node_when_that_is_cut_off(cluster, next
         assert app.at(others[0].url).getSong(id=song["id"])["song"]["userRating"] == 3
 
 
-def test_shared_playlists_are_listed_on_both_releases(new_node, second_released_binary, next_tune):
+def test_a_shared_playlist_of_the_second_release_stays_listed(new_node, second_released_binary):
     cluster = Cluster(functools.partial(new_node, binary=second_released_binary))
-    new, old = cluster.grow(2)
-    ana, ben = User.create(old, "ana"), User.create(old, "ben")
+    first, second = cluster.grow(2)
+    ana, ben = User.create(second, "ana"), User.create(second, "ben")
     before = ana.new_playlist("Before", visibility="shared")
-
-    def upgrade(node):
-        node.stop()
-        node.binary = BINARY
-        node.start()
-        cluster.wait_complete()
 
     def names(user):
         return [playlist["name"] for playlist in user.items("/playlists")]
 
-    upgrade(new)
-    during = ana.at(new).new_playlist("During", visibility="shared")
-    assert names(ben) == names(ben.at(new)) == ["Before", "During"]
-    ana.edit(during, visibility="private")
-    ana.at(new).edit(before, name="Renamed")
-    assert names(ben) == names(ben.at(new)) == ["Renamed"]
-    upgrade(old)
-    assert names(ben) == ["Renamed"]
+    cluster.upgrade()
+    ana.at(first).new_playlist("After", visibility="shared")
+    assert sorted(names(ben)) == sorted(names(ben.at(first))) == ["After", "Before"]
     ana.edit(before, visibility="private")
-    ana.edit(during, visibility="shared")
-    assert names(ben.at(new)) == ["During"]
+    assert names(ben.at(first)) == ["After"]

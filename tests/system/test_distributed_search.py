@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from cluster import Cluster, Stopped
-from kadenza import BINARY, wait_until
+from kadenza import wait_until
 from subsonic import new_app, wait_signed_in
 
 SHARDS = 256
@@ -175,23 +175,3 @@ def test_a_node_without_its_index_searches_through_the_others(new_node, next_tun
     shutil.rmtree(second.data / "search")
     finds_exactly([second.start()], "heron", songs)
     wait_until(lambda: first.search("heron")["nodes"] == [], "the whole index needs no other node")
-
-
-def test_indexes_stay_whole_until_every_node_can_answer_for_others(new_node, next_tune, second_released_binary):
-    cluster = Cluster(new_node)
-    old = cluster.add("--replicas", "1", "--write-quorum", "1", start=False)
-    old.binary = second_released_binary
-    old.start()
-    new = cluster.add(*PARTIAL)
-    songs = [old.stored(next_tune(title=f"Heron {number}")) for number in range(12)]
-    finds_exactly([new], "heron", songs)
-    assert (index_of(new)["indexed"], index_of(new)["requests"]) == (SHARDS, 0)
-    finds_exactly([old], "heron", songs)
-    page = old.search("heron", limit=5)
-    assert len(complete(new, "heron", cursor=page["next"])["songs"]) == 7
-
-    assert old.stop() == 0
-    old.binary = BINARY
-    old.options += PARTIAL
-    wait_sharded([old.start(), new], replicas=1)
-    finds_exactly([old, new], "heron", songs)

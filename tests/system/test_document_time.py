@@ -8,7 +8,7 @@ import sqlite3
 from cluster import Cluster
 from kadenza import BINARY, wait_until
 from machines import form_cluster, operate
-from test_documents import edit, holders
+from test_documents import edit, holders, shown
 
 DAY = 86400
 
@@ -36,19 +36,19 @@ def test_edits_work_everywhere_after_a_clock_was_weeks_ahead(hosts):
         assert [call(reader, "Get") for reader in nodes] == [node.name] * 3
 
 
-def test_an_old_node_keeps_its_documents_when_it_returns_to_upgraded_ones(new_node, second_released_binary):
+def test_nodes_that_are_upgraded_after_90_days_off_keep_their_documents(new_node, second_released_binary):
     with contextlib.closing(Cluster(functools.partial(new_node, binary=second_released_binary))) as cluster:
-        *upgraded, old = nodes = list(cluster.grow(3))
-        wait_until(lambda: edit(old, {"addMember": "song"}), "the playlist is written")
+        nodes = cluster.grow(3)
+        wait_until(lambda: edit(nodes[2], {"addMember": "song"}), "the playlist is written")
         wait_until(lambda: len(holders(nodes)) == 3, "every node has it")
         for node in nodes:
             assert node.stop() == 0
             with contextlib.closing(sqlite3.connect(node.data / "library.db")) as database, database:
                 for key, days in ("first_present_ms", 200), ("last_present_ms", 91):
                     database.execute("UPDATE meta SET value = value - ? WHERE key = ?", (days * DAY * 1000, key))
-        for node in upgraded:
+        for node in nodes:
             node.binary = BINARY
             node.start()
-        old.start()
-        wait_until(lambda: "this node keeps its documents" in old.log(), "the old node discards nothing", 60)
+        cluster.wait_complete()
+        assert wait_until(lambda: shown(nodes[2]), "the playlist is read")["members"] == ["song"]
         wait_until(lambda: len(holders(nodes)) == 3, "every node still has the playlist")

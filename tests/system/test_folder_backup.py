@@ -11,7 +11,7 @@ import pytest
 from cluster import Cluster, invite
 from fixtures import collection
 from kadenza import wait_until
-from test_folders import coverage, folder, tree, wait_song, write_album
+from test_folders import add_folder, coverage, folder, tree, wait_song, write_album
 
 
 def status(node):
@@ -28,7 +28,7 @@ def said(node, *arguments, **options):
 
 
 def add(node, music, *options):
-    wait_until(lambda: "problem" not in folder(node, "add", music, *options), "the cluster has its feature level")
+    add_folder(node, music, *options)
     return folder(node, "list")["folders"][0]["id"]
 
 

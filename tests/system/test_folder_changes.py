@@ -358,7 +358,7 @@ def test_an_upgrade_takes_changed_audio_out_of_the_trash(world, pre_proof_releas
     os.rename(ana.disk.root / "Tides", ana.disk.root / "Moved")
     for path, content in flacs.items():
         ana.disk.write(path, retagged(content))
-    world.upgrade(ana)
+    world.upgrade()
     back_up(ana, {})
     wait_equal(lambda: [flagged(ana, flag) for flag in ("changed", "suspect", "corrupt")],
                [["Moved/1.mp3"], [], ["corrupt.flac", "untouched.flac"]], "only the other audio is a change")

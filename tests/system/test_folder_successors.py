@@ -8,7 +8,7 @@ from fixtures import collection
 from kadenza import wait_until
 from listening import PASSWORD, User, ids
 from test_account import account, log_in
-from test_folders import coverage, folder, write_album
+from test_folders import add_folder, coverage, folder, write_album
 
 PLAYED = ["2021-03-01T10:00:00Z", "2021-03-02T10:00:00Z", "2022-07-01T10:00:00Z"]
 
@@ -20,7 +20,7 @@ class Collection:
         self.node, self.music = nodes[0], music
         self.files = write_album(music, "One", 0)
         write_album(music, "Other", 10, 1)
-        wait_until(lambda: "problem" not in folder(self.node, "add", music), "the cluster has its feature level")
+        add_folder(self.node, music)
         if len(nodes) > 1:
             wait_until(lambda: coverage(self.node) == {"exact": 3}, "the folder is backed up", 120)
         songs = collection.songs(self.node)

@@ -11,12 +11,12 @@ import subprocess
 from cluster import Cluster
 from fixtures import collection
 from kadenza import of_existing, wait_until
-from test_folders import coverage, files, folder, tree, wait_song, write_album
+from test_folders import add_folder, coverage, files, folder, tree, wait_song, write_album
 
 
 def back_up(new_node, music):
     ben, ana = Cluster(new_node).grow(2)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_backed_up(ana)
     return ana, ben
 

@@ -19,6 +19,10 @@ def folder(node, *arguments, expect=0):
     return json.loads(result.stdout)
 
 
+def add_folder(node, music, *options):
+    wait_until(lambda: "problem" not in folder(node, "add", music, *options), "the folder is scanned")
+
+
 def write_album(root, album, first_seed, tracks=2, artist="Ana", seconds=1.0):
     paths = [root / artist / album / f"{track:02}.mp3" for track in range(1, tracks + 1)]
     paths[0].parent.mkdir(parents=True)
@@ -160,7 +164,7 @@ def test_another_node_says_that_the_folder_of_a_song_without_backup_is_offline(n
     cluster, music = Cluster(new_node), tmp_path / "Music"
     ana, ben = cluster.add(), cluster.add("--no-replicas")
     write_album(music, "One", 0, 1)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     song = wait_song(ben, "One 1")
     music.rename(tmp_path / "unplugged")
     folder(ana, "scan", expect=1)
@@ -172,7 +176,7 @@ def test_only_the_node_that_took_a_folder_over_last_reads_it(new_node, tmp_path)
     cluster, music, copy = Cluster(new_node), tmp_path / "Music", tmp_path / "Copy"
     ben, ana = cluster.grow(2)
     write_album(music, "One", 0)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     (listed,) = wait_until(lambda: folder(ben, "list")["others"], "the folder is listed")
     wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
     shutil.copytree(music, copy)
@@ -221,7 +225,7 @@ def test_a_cue_image_is_stored_as_tracks_and_backed_up_whole(new_node, tmp_path)
     (friend, node), music = Cluster(new_node).grow(2), tmp_path / "Music"
     write_cue_image(music, "Live")
     (music / "encore.tta").write_bytes(b"a format that Kadenza refuses")
-    wait_until(lambda: "problem" not in folder(node, "add", music), "the cluster has its feature level")
+    add_folder(node, music)
     wait_until(lambda: coverage(node) == {"exact": 3}, "all files are backed up")
     assert collection.albums(node) == [("Ana", "Live", 0, ["Part 1", "Part 2"])]
     before = tree(music)
@@ -272,8 +276,8 @@ def test_friends_back_up_a_folder_and_a_new_machine_restores_it(hosts, tmp_path)
     (anas / "letter.odt").write_text("private")
     (bens_file,) = write_album(bens, "Other", 50, 1, artist="Ben")
     ana.host.limit_uplink(2e6)
-    wait_until(lambda: "problem" not in folder(ben, "add", bens), "the cluster has its feature level")
-    wait_until(lambda: "problem" not in folder(ana, "add", anas), "the cluster has its feature level")
+    add_folder(ben, bens)
+    add_folder(ana, anas)
 
     def estimate():
         return folder(ana, "status")["folders"][0]["backup"]["seconds_left"]
@@ -331,7 +335,7 @@ def test_a_restore_does_not_wait_for_files_that_were_never_backed_up(new_node, t
     ben, ana = cluster.grow(2)
     _, retagged = write_album(music, "One", 0)
     before = tree(music)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
     ben.stop()
     collection.retag(retagged, title="Renamed")
@@ -371,7 +375,7 @@ def test_a_friend_backs_up_long_paths_and_songs_over_its_upload_limit(new_node, 
     write_album(music.joinpath(*["Пластинка" * 12] * 17), "Deep", 0, 1)
     write_album(music, "Long", 10, 1, seconds=60)
     assert all(len(bytes(path)) > 3500 or len(audio) > 100_000 for path, audio in tree(music).items())
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
     ana.stop()
     ana.start()
@@ -386,7 +390,7 @@ def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_nod
     cluster, music, moved = Cluster(new_node), tmp_path / "Music", tmp_path / "Moved"
     ben, ana = cluster.grow(2)
     write_album(music, "One", 0)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     (listed,) = wait_until(lambda: folder(ben, "list")["others"], "the folder is listed")
     wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
     music.rename(moved)
@@ -423,7 +427,7 @@ def test_a_friends_upload_outlives_the_prune_and_the_retag_of_the_same_bytes(new
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     deleted, retagged = write_album(music, "One", 0)
     content, size = deleted.read_bytes(), retagged.stat().st_size
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up", 120)
     assert ben.cli("upload", music).returncode == 0
     deleted.unlink()
@@ -446,7 +450,7 @@ def test_a_prune_spares_uploaded_cue_images_and_retagged_copies(new_node, tmp_pa
     content = path.read_bytes()
     write_cue_image(music / "Old/Uploaded", "Uploaded")
     write_cue_image(music / "Old/Scanned", "Scanned", 5)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 6}, "the folder is backed up", 120)
     shutil.copy(path, copy := tmp_path / "copy.mp3")
     collection.retag(copy, genre="Folk")
@@ -462,7 +466,7 @@ def test_a_prune_spares_uploaded_cue_images_and_retagged_copies(new_node, tmp_pa
 def test_a_retagged_copy_of_an_offline_folders_file_is_kept(new_node, tmp_path):
     (node,), music = Cluster(new_node).grow(1), tmp_path / "Music"
     (path,) = write_album(music, "One", 0, 1)
-    wait_until(lambda: "problem" not in folder(node, "add", music), "the cluster has its feature level")
+    add_folder(node, music)
     shutil.copy(path, copy := tmp_path / "copy.mp3")
     collection.retag(copy, genre="Folk")
     music.rename(tmp_path / "Unplugged")
@@ -474,7 +478,7 @@ def test_a_retagged_copy_of_an_offline_folders_file_is_kept(new_node, tmp_path):
 def test_the_trash_drops_a_version_that_was_never_copied_after_a_restart(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     (path,) = write_album(music, "One", 0, 1)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 1}, "the folder is backed up", 120)
     ben.stop()
     for title in ("Second", "Third"):
@@ -491,7 +495,7 @@ def test_the_trash_drops_a_version_that_was_never_copied_after_a_restart(new_nod
 def test_a_live_folder_that_a_friend_has_forgotten_is_listed_again(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     write_album(music, "One", 0)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
     folder(ben, "remove", folder(ana, "list")["folders"][0]["id"], "--forget")
     wait_until(lambda: coverage(ana) == {"exact": 2} and not ben.json("/trash")["items"], "it is held again", 120)
@@ -506,7 +510,7 @@ def test_emptying_the_trash_makes_space_for_a_retag_at_a_full_friend(new_node, t
     (path,) = write_album(music, "One", 0, 1, seconds=250)
     ana = cluster.add()
     ben = cluster.add("--capacity", "3MB")
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 1}, "the folder is backed up", 120)
     collection.retag(path, title="Renamed")
     song = wait_song(ben, "Renamed")
@@ -522,7 +526,7 @@ def test_a_scan_waits_for_its_file_list(new_node, tmp_path):
     cluster, music = Cluster(new_node), tmp_path / "Music"
     ben, ana = cluster.add(), cluster.add("--no-replicas")
     deleted, _ = write_album(music, "One", 0)
-    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
     ben.stop()
     ana.stop()

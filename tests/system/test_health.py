@@ -65,19 +65,6 @@ def test_songs_of_a_dead_node_are_unavailable_until_its_removal_and_then_lost(ne
     assert assert_problem(first.audio(songs[0]["id"]), 404, "not_found")["message_id"] == "song_lost"
 
 
-def test_a_node_of_the_second_release_makes_no_song_lost(new_node, next_tune, second_released_binary):
-    cluster = Cluster(new_node)
-    old = cluster.add("--replicas", "1", "--write-quorum", "1", start=False)
-    old.binary = second_released_binary
-    old.start()
-    current = cluster.add()
-    cluster.wait_complete()
-    old.stored(next_tune(), **cluster.tags_placed_on(old))
-    wait_until(lambda: health(current)["songs"] == 1, "the catalogue has the song")
-    assert [node["status"] for node in health(current)["nodes"]] == ["outdated", "online"]
-    assert not {"songs_lost", "songs_unavailable"} & set(problems(current))
-
-
 def test_the_metrics_ask_for_no_more_copies_than_there_are_nodes(new_node, next_tune):
     node = new_node()
     node.stored(next_tune())

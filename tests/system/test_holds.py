@@ -6,7 +6,7 @@ import pytest
 from fixtures import collection, mp3
 from kadenza import wait_until
 from retention.pool import digest, flac
-from retention.world import Refused, call, command, control, items, trash, tree, wait_for_none
+from retention.world import call, command, control, items, trash, tree, wait_for_none
 from test_account import account, as_user, log_in
 
 PATH_MAX = 4096  # with the terminating null
@@ -169,37 +169,11 @@ def test_a_list_with_a_long_path_reaches_the_friend_after_the_upgrade(world, pre
     world.stop(owner)
     owner.disk.die()  # so that no scan writes the list again
     assert len(world.restored(friend, "folder", "restore", owner.disk.id)) < len(files)
-    for node in world.nodes:
-        world.upgrade(node)
+    world.upgrade()
     wait_until(lambda: len({node.json("/network")["repair"]["documents"]["held"] for node in world.nodes}) == 1,
                "the friend stores the list")
     world.stop(owner)
     check_restore(world, friend, owner, files)
-
-
-@pytest.mark.timeout(600, func_only=True)
-def test_nothing_expires_until_the_last_node_is_upgraded(world, pre_holds_released_binary):
-    new, old = (world.join(binary=pre_holds_released_binary) for _ in range(2))
-    removed = remove_a_song(world, new)
-    world.upgrade(new)
-    world.pass_days(31)
-    wait_until(lambda: "Upgrade or remove these nodes first" in new.log(), "the log says why nothing expires")
-    wait_for_none(lambda: trash(new), "the old node marks the song as expired")
-    later = mp3.tune(1, title="Later", artist="Ana")
-    song = new.stored(later)["id"]
-    call(new, "DELETE", f"/songs/{song}")
-    world.stop(old)
-    world.pass_days(31)
-    assert {removed, digest(later)} <= set(new.blobs())
-    assert old.name in new.cli("trash", "list").stdout
-    with pytest.raises(Refused, match=old.name):
-        call(new, "POST", "/trash/empty", json={"ids": [song]})
-
-    world.upgrade(old)
-    wait_until(world.has_holds, "the feature level rises")
-    assert not new.json("/trash").get("paused")
-    world.pass_days(31)
-    wait_for_none(world.stored, "expiry resumes")
 
 
 @pytest.mark.timeout(600, func_only=True)
@@ -214,9 +188,7 @@ def test_the_losers_of_conflicts_become_alternates_with_the_upgrade(world, pre_h
     upload(second, losers)
     world.start(first)
     wait_for_none(lambda: set(hashes(winners)) - set(second.blobs()), "the winners displace the losers")
-    world.upgrade(second)
-    world.pass_days(2)
-    world.upgrade(first)
+    world.upgrade()
     wait_equal(lambda: alternates(first), hashes(losers), "the losers are alternates")
     outlast_the_trash(world)
     for song in items(first, "/songs"):
@@ -236,16 +208,13 @@ def test_the_files_of_a_dead_source_get_holds_with_the_upgrade(world, pre_holds_
     control(friend, "remove", node=source.name, confirmed=True)
     for song in items(friend, "/songs"):
         call(friend, "DELETE", f"/songs/{song['id']}")
-    for node in (friend, other):
-        world.upgrade(node)
-    wait_until(world.has_holds, "the feature level rises")
+    world.upgrade(friend, other)
     outlast_the_trash(world)
     assert items(friend, "/songs") == []
     check_restore(world, other, source, files)
 
 
 def upload_and_read_in_place(world, node, files):
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     upload(node, files)
     scan(node, files)
 
@@ -309,7 +278,6 @@ def test_an_overwritten_upload_returns_with_its_song_while_its_only_replica_is_o
 def test_erasing_a_file_without_a_backup_spares_the_friends_upload_that_it_overwrote(world):
     ana, ben = world.join(), world.join()
     uploaded = album("Tides", 0, tracks=1)
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     account(ben, "add", "ben", "--role", "uploader", password=PASSWORD)
     token = log_in(ben, "ben", PASSWORD).json()["token"]
     wait_until(lambda: as_user(ben, token, "POST", "/songs", data=uploaded["Tides/1.mp3"]).ok, "Ben uploads")

@@ -22,9 +22,10 @@ def subsonic_path(node, song):
     return "/rest/stream.view?" + urlencode(new_app(node, "ana").parameters(id=song["id"]))
 
 
-def assert_uplinks_add_up(club, path_of):
+def test_slow_uplinks_add_up(hosts):
+    club = Club(hosts, 4)
     song, audio, replicas, (listener,) = club.add_song(seconds=24)  # a stall is a small part of it
-    path = path_of(listener, song)
+    path = subsonic_path(listener, song)
     for node in replicas:
         node.host.limit_uplink(500e3)
     before = club.sent_bytes(replicas)
@@ -36,14 +37,6 @@ def assert_uplinks_add_up(club, path_of):
     assert sum(source["bytes"] for source in sources.values()) < 1.2 * len(audio)
     assert set(sources) == set(map(id_of, replicas))
     assert all(source["replica"] and source["bytes"] > len(audio) / 8 for source in sources.values())
-
-
-def test_slow_uplinks_add_up(hosts):
-    assert_uplinks_add_up(Club(hosts, 4), subsonic_path)
-
-
-def test_slow_uplinks_add_up_with_an_older_replica(hosts, pre_zones_released_binary):
-    assert_uplinks_add_up(Club(hosts, 4, binaries={0: pre_zones_released_binary}), lambda _, song: audio_path(song))
 
 
 def test_listeners_feed_each_other(hosts):

@@ -528,12 +528,3 @@ def test_a_subsonic_server_is_read_by_the_command(new_node, supysonic):
     [mix] = call("getPlaylists")["playlists"]["playlist"]
     assert call("updatePlaylist", playlistId=mix["id"], name="Renamed there")["status"] == "ok"
     assert added(json.loads(import_server(node, supysonic, "old", "sésamo").stdout)) == {}
-
-
-def test_a_dry_run_changes_nothing_on_a_released_node(new_node, second_released_binary, home, tmp_path):
-    node = new_node(binary=second_released_binary)
-    (tmp_path / "personal-data.json").write_text(json.dumps(
-        {"format": "kadenza-personal-data", "version": 1, "playlists": [{"name": "Mix"}]}))
-    assert "Upgrade" in node.cli("import", tmp_path, "--dry-run", binary=home.binary).stderr
-    assert User(node, node.token).items("/playlists") == []
-    assert "Added playlists: 1." in node.cli("import", tmp_path, binary=home.binary).stdout

@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Base play counts and dates added: through every node and API, in backups, and beside older nodes."""
-import functools
-import json
+"""Base play counts and dates added: through every node and API, and in backups."""
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from cluster import Cluster
 from fixtures import mp3
-from kadenza import BINARY, wait_until
+from kadenza import wait_until
 from listening import User
 from subsonic import ACCOUNT_PASSWORD, new_app, wait_signed_in
 
@@ -139,29 +137,3 @@ def test_a_backup_and_a_rebuilt_database_keep_both(new_node):
     lose_database(other)
     wait_until(lambda: dates(other) == IMPORTED_DATES, "the dates are restored")
     wait_until(lambda: counts(admin_of(other)) == [("B", 40), ("C", 7)], "the counts are restored")
-
-
-def test_both_wait_for_the_last_upgrade(new_node, second_released_binary):
-    cluster = Cluster(functools.partial(new_node, binary=second_released_binary))
-    try:
-        home, old = cluster.grow(2)
-        history = history_of(fill(home))
-
-        def upgrade(node):
-            assert node.stop() == 0
-            node.binary = BINARY
-            node.start()
-            cluster.wait_complete()
-
-        upgrade(home)
-        report = admin_of(home).do("POST", "/me/import", history)
-        assert (report["play_counts"], report["plays"], report["dates_added"]) == (0, 1, 0)
-        assert "feature level 7" in json.dumps(report["skipped"])
-        assert counts(admin_of(old)) == [("B", 1)]
-
-        upgrade(old)
-        wait_until(lambda: not admin_of(home).do("POST", "/me/import", history)["skipped"], "level 7 is reached")
-        assert counts(admin_of(old)) == [("B", 40), ("C", 7)]
-        wait_until(lambda: dates(old) == IMPORTED_DATES, "the upgraded node has the dates")
-    finally:
-        cluster.close()

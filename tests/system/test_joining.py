@@ -200,27 +200,7 @@ def test_a_removal_of_an_earlier_release_hides_nothing_in_the_cluster(world, pre
 
 
 @pytest.mark.timeout(900)
-def test_a_library_waits_until_the_cluster_is_upgraded(world, pre_holds_released_binary):
-    home, friend = world.join(binary=pre_holds_released_binary), begin_alone(world)
-    his = single("His", 10)
-    scan(friend, his)
-    before = (friend.data / "membership").read_bytes()
-    # A founder of that release announces its URLs and level a second after it is ready.
-    wait_equal(lambda: home.url.encode() in (home.data / "cluster-document").read_bytes(), True, "it has announced")
-    give_token(friend, home)
-    assert f"{home.name}. Upgrade them" in refusal(friend)
-    assert (friend.data / "membership").read_bytes() == before
-    world.upgrade(home)
-    world.pass_days(1)
-    wait_equal(world.has_holds, True, "the refused node does not hold back the feature level")
-    friend.options[-1] = invite(home)
-    start_as_member(world, friend)
-    wait_playing(world, [his])
-    back_up(friend, {})
-
-
-@pytest.mark.timeout(900)
-def test_a_library_without_holds_joins_an_earlier_release(world, pre_holds_released_binary):
+def test_two_libraries_without_holds_merge_after_their_upgrade(world, pre_holds_released_binary):
     home = world.join(binary=pre_holds_released_binary)
     friend = begin_alone(world, standalone=True, binary=pre_holds_released_binary)
     hers, his, both, flacs = single("Hers", 10), single("His", 20), single("Both", 30), single("Tides", 40, "flac")
@@ -229,14 +209,13 @@ def test_a_library_without_holds_joins_an_earlier_release(world, pre_holds_relea
     upload(friend, both | flacs)
     scan(friend, his)
     ben = Person(friend, "ben", song_of(friend, "His"))
+    world.upgrade(home)
     give_token(friend, home)
     friend.binary = BINARY
     start_as_member(world, friend)
     wait_playing(world, [hers, his, both, flacs])
     world.settle(home)
     ben.check(home, [ben])
-    world.upgrade(home)
-    wait_equal(world.has_holds, True, "the feature level rises")
     world.pass_days(33)
     wait_playing(world, [hers, his, both, flacs])
     check_restore(world, home, friend, his)

@@ -7,13 +7,9 @@ import os
 import pytest
 from cluster import Cluster, at_node
 from disks import health, problems
-from fixtures import collection, mp3
+from fixtures import mp3
 from kadenza import wait_until
-from test_folders import coverage, files, folder, wait_song, write_album
-
-
-def add_folder(node, music):
-    wait_until(lambda: "problem" not in folder(node, "add", music), "the cluster has its feature level")
+from test_folders import add_folder, coverage, files, folder, write_album
 
 
 def unplug(node, music):
@@ -87,34 +83,6 @@ def test_the_last_copy_of_replaced_audio_counts_until_the_trash_is_emptied(new_n
     assert "in the trash that no other online node can read: 1" in refusal(first, "cluster", "remove", second.name)
     first.cli_json("trash", "empty", "--yes")
     assert "in the trash" not in refusal(first, "cluster", "remove", second.name)
-
-
-@pytest.mark.parametrize("each_released_binary", ["ee4ac33"], indirect=True)
-def test_an_old_member_delays_expiry_and_the_drain_of_displaced_files(new_node, tmp_path, each_released_binary):
-    cluster, music = Cluster(new_node), tmp_path / "Music"
-    ana = cluster.add(start=False)
-    current, ana.binary = ana.binary, each_released_binary
-    ana.start()
-    ben = cluster.grow(2)[1]
-    (path,) = write_album(music, "One", 0, 1)
-    add_folder(ana, music)
-    before = wait_song(ben, "One 1")
-    wait_until(lambda: coverage(ana) == {"exact": 1}, "it is backed up")
-    collection.retag(path, title="Renamed")
-    folder(ana, "scan")
-    wait_until(lambda: wait_song(ben, "Renamed")["audio_hash"] != before["audio_hash"], "the song has the new file")
-    wait_until(lambda: health(ben)["nodes"][1]["songs"] == 1, "the new file is backed up")
-
-    assert "upgrade all members" in refusal(ben, "node", "drain")
-    reason = problems(ben)["member_release_outdated"]
-    assert "nothing in the trash expires" in reason and "--upload-limit" in reason
-    assert wait_until(lambda: ben.log().count(reason), "it is logged") == 1
-
-    ana.stop()
-    ana.binary = current
-    ana.start()
-    wait_until(lambda: at_node(ben, "node", "drain", timeout=120).returncode == 0, "the drain succeeds", 120)
-    assert ana.holds(before)
 
 
 def test_no_upload_limit_admits_a_file_that_replicas_would_refuse(new_node, tmp_path):

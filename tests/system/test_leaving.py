@@ -97,11 +97,10 @@ def test_a_released_cluster_whose_only_issuer_died_recovers(hosts, second_releas
         host.set_clock(days * DAY)
     for node in survivors:
         node.stop()
+    for node in survivors:
         node.binary = BINARY
         node.launch()
         wait_until(node.is_ready, f"{node.name} is ready", 90)
-        if days == 0:
-            wait_connected(survivors)
     wait_connected(survivors)
 
     assert "web authority" in refused_removal(survivors[0], founder)

@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Listening sessions and the long poll across nodes, with faults."""
 import contextlib
-import functools
 import itertools
 import sqlite3
 import time
 
 import pytest
 from cluster import Cluster, Stopped, wait_held
-from kadenza import BINARY, wait_until
+from kadenza import wait_until
 from listening import User, ids
 from machines import form_cluster, wait_connected
 from nemesis import partitioned
@@ -215,41 +214,3 @@ def test_nodes_behind_a_relay_and_without_replicas(internet, next_tune):
     ana, ben = listen_together(home, laptop, [a])
     check_command_wakes(ana, ben, b)
     check_command_wakes(ben, ana, c)
-
-
-@pytest.mark.timeout(600, func_only=True)
-def test_guests_take_turns_in_a_session_that_an_older_node_serves(new_node, pre_proof_released_binary, next_tune):
-    cluster = Cluster(functools.partial(new_node, binary=pre_proof_released_binary))
-    old = cluster.add()
-    cluster.new_node = new_node
-    _, new = cluster.grow(2)
-    a, b, c = upload(cluster.nodes, next_tune, seconds=1)
-    ana, ben = listen_together(old, new, [a])
-    ana.command("add", songs=ids([b, b]))
-    ben.wait_session(lambda session: len(session["entries"]) == 3)
-    ben.command("add", songs=ids([c]))
-    ana.wait_session(lambda session: queued(session) == ids([a, b, c, b]))
-    ben.command("leave")
-    ana.wait_session(lambda session: queued(session) == ids([a, b, b]))
-
-
-@pytest.mark.timeout(600, func_only=True)
-def test_a_cluster_with_a_node_of_the_last_release(new_node, pre_holds_released_binary, next_tune, tmp_path):
-    cluster = Cluster(functools.partial(new_node, binary=pre_holds_released_binary))
-    old = cluster.add()
-    cluster.new_node = new_node
-    _, first, second = cluster.grow(3)
-    a, b, c = upload(cluster.nodes, next_tune, seconds=1)
-    ana, ben = listen_together(first, second, [a])
-    assert ben.at(old).try_poll().status_code == 404
-    proxy = Proxy(tmp_path, [old.url, second.url])
-    try:
-        check_command_wakes(ana, ben, b, proxy.url)
-    finally:
-        proxy.stop()
-
-    old.stop()
-    old.binary = BINARY
-    old.start()
-    cluster.wait_complete()
-    check_command_wakes(ana, ben.at(old), c)

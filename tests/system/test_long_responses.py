@@ -10,10 +10,9 @@ from urllib.parse import urlencode
 import pytest
 from cluster import Cluster, at_node
 from fixtures import collection, mp3
-from kadenza import wait_until
 from subsonic import new_app
 from test_folder_versions import back_up, wait_backed_up
-from test_folders import folder, wait_song
+from test_folders import add_folder, folder, wait_song
 
 
 @pytest.fixture
@@ -63,7 +62,7 @@ KINDS = pytest.mark.parametrize("start, content", [(begin_zip, members), (begin_
 def test_a_response_waits_for_a_node_that_restarts(new_node, tracks, start, content):
     ben, ana = Cluster(new_node).grow(2)
     assert at_node(ana, "uplink", "pause").returncode == 0
-    wait_until(lambda: "problem" not in folder(ana, "add", tracks[0].parent), "the cluster has its feature level")
+    add_folder(ana, tracks[0].parent)
     expected = content(start(ana).read())
     assert ben.audio(wait_song(ben, "Tide 1")["id"]).ok  # cached, so that a ZIP file reaches its second song
     response = start(ben)

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A line of the lyrics finds its song."""
+import functools
 import io
 import shutil
 
 from cluster import Cluster
-from kadenza import BINARY, assert_problem, wait_until
+from kadenza import assert_problem, wait_until
 from mutagen.id3 import ID3, USLT
 from subsonic import new_app
 from test_distributed_search import PARTIAL, complete, wait_sharded
@@ -99,18 +100,12 @@ def test_partial_indexes(new_node, next_tune):
     assert first.search("ferry leaves", **{"in": "lyrics"})["partial_reason"] == "nodes_unavailable"
 
 
-def test_partial_indexes_beside_an_older_node_and_after_its_upgrade(new_node, next_tune, pre_zones_released_binary):
-    cluster = Cluster(new_node)
-    old = cluster.add(*PARTIAL, *ALONE, start=False)
-    old.binary = pre_zones_released_binary
-    old.start()
-    new = cluster.add(*PARTIAL)
-    wait_sharded([old, new], replicas=1)
-    expected = verses(old, next_tune, 24)
-    finds_lines([new], "ferry leaves at dawn", expected)
-    for node in (old, new):
+def test_partial_indexes_gain_the_lyrics_with_their_upgrade(new_node, next_tune, pre_zones_released_binary):
+    cluster = Cluster(functools.partial(new_node, binary=pre_zones_released_binary))
+    nodes = [cluster.add(*PARTIAL, *ALONE), cluster.add(*PARTIAL)]
+    wait_sharded(nodes, replicas=1)
+    expected = verses(nodes[0], next_tune, 24)
+    cluster.upgrade()
+    finds_lines(nodes, "ferry leaves at dawn", expected)
+    for node in nodes:
         wait_until(lambda node=node: len(complete(node, "tune", limit=50)["songs"]) == 24, "names are found")
-
-    assert old.stop() == 0
-    old.binary = BINARY
-    finds_lines([old.start(), new], "ferry leaves at dawn", expected)

@@ -31,7 +31,6 @@ def inbox():
 def pair(world, inbox):
     """Ana, who is notified, and her friend Bob."""
     ana, bob = world.join(*OFTEN, "--notify", inbox.url), world.join()
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     return ana, bob
 
 

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Personal data through different nodes, while they fail."""
-import functools
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from cluster import Cluster, wait_held
-from kadenza import BINARY, assert_problem, wait_until
+from kadenza import assert_problem, wait_until
 from listening import User, ids, titles
 
 
@@ -91,24 +90,3 @@ def test_a_standalone_node_takes_its_data_into_a_cluster(cluster, new_node, next
     admin = User(joined, joined.token)
     wait_until(lambda: ids(admin.items("/me/songs")) == [song["id"]], "the star is visible through the new node")
     assert len(admin.edit(playlist, add=[song["id"]])["entries"]) == 2
-
-
-def test_released_nodes_are_replicas_for_an_upgraded_one(new_node, first_released_binary, next_tune):
-    cluster = Cluster(functools.partial(new_node, binary=first_released_binary))
-    upgraded, *others = cluster.grow(3)
-    song = upload(cluster, next_tune, "A")["A"]
-
-    def upgrade(node):
-        node.stop()
-        node.binary = BINARY
-        node.start()
-        return User(node, node.token)
-
-    admin = upgrade(upgraded)
-    wait_until(lambda: admin.request("PUT", f"/songs/{song['id']}/star").ok, "the released nodes store a star")
-    playlist = admin.new_playlist("Long", [song] * 10_000)
-    upgraded.kill()
-    admin = upgrade(others[0])
-    wait_until(lambda: admin.request("GET", "/me/export").ok, "a quorum answers")
-    assert len(admin.playlist(playlist)["entries"]) == 10_000
-    assert ids(admin.items("/me/songs")) == [song["id"]]

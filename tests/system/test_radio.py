@@ -177,6 +177,7 @@ def test_the_songs_of_an_older_release_are_analysed_once(new_node, pre_groups_re
     before = decodes(*cluster.nodes)
     for node in cluster.nodes:
         assert node.stop() == 0
+    for node in cluster.nodes:
         node.binary = current
         app = app.at(node.start().url)
         assert len(app.getSimilarSongs2(id=songs[0]["id"])["similarSongs2"]["song"]) == 5

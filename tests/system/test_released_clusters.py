@@ -3,9 +3,7 @@
 import time
 
 from kadenza import BINARY, wait_until
-from machines import (check_shared, first_node, members_report, next_node, operate, refusal, root_of, trusts,
-                      wait_connected, warnings)
-from test_music_files import dsf
+from machines import check_shared, first_node, next_node, operate, refusal, root_of, trusts, wait_connected
 
 
 def upgrade(node):
@@ -14,7 +12,7 @@ def upgrade(node):
     return node.start()
 
 
-def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(hosts, first_released_binary, next_tune):
+def test_a_stuck_cluster_recovers_and_rotates_its_authority(hosts, first_released_binary, next_tune):
     lan = hosts.lan()
     first = first_node(hosts.host(lan), binary=first_released_binary).start()
     second = next_node(hosts.host(lan), first, first_released_binary)
@@ -22,8 +20,7 @@ def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(host
     old_root = root_of(first)
 
     upgrade(first).stored(next_tune())
-    third = next_node(hosts.host(lan), first, first_released_binary).start()
-    nodes = [first, upgrade(second), third]
+    nodes = [first, upgrade(second)]
     wait_connected(nodes)
     check_shared(nodes, next_tune)
     assert all(trusts(first.host, old_root, node.host.addresses[0]) for node in nodes)
@@ -31,17 +28,6 @@ def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(host
     wait_until(lambda: "must be rotated first" in second.log(), "the root key is not handed out")
     assert not (second.data / "web-authority.key").exists()
 
-    third.stop()
-    assert members_report(first)["feature_level"] == 1
-    assert "host2" in warnings(first, "old_release")[0]
-    refused = first.cli("cluster", "ca", "--rotate", "--data", first.data)
-    assert refused.returncode != 0 and "host2" in refused.stderr
-    assert "host2" in first.upload(dsf(), title="New", artist="Format").json()["detail"]
-
-    upgrade(third)
-    wait_until(lambda: all("now at feature level" in node.log() for node in nodes), "the level rises", 60)
-    first.stored(dsf(), title="New", artist="Format")
-    assert "Upgrade Kadenza" in refusal(next_node(hosts.host(lan), first, first_released_binary))
     new_root = operate(first, "cluster", "ca", "--rotate").stdout
     wait_until(lambda: all(trusts(first.host, new_root, node.host.addresses[0]) for node in nodes), "rotated", 90)
     assert "--rotate" not in operate(second, "cluster", "ca").stderr

@@ -85,13 +85,6 @@ def test_invitations_that_cannot_work_are_refused(cluster):
     assert "existing user admin" in at_node(ana, "cluster", "invite", "--friend", "admin").stderr
 
 
-def test_an_older_release_does_not_join_as_the_inviters_admin(cluster, pre_proof_released_binary):
-    ana = cluster.add()
-    bob = cluster.add(token=invite(ana, "--friend", "bob"), start=False)
-    bob.binary = pre_proof_released_binary
-    assert "Upgrade Kadenza" in refusal(bob)
-
-
 def test_a_node_without_replicas_says_why_it_cannot_take_an_upload(cluster, next_tune):
     home, laptop = cluster.add(), cluster.add("--no-replicas")
     laptop.stored(next_tune())

@@ -15,7 +15,6 @@ from retention.careless import run_careless
 from retention.model import RETENTION_DAYS
 from retention.pool import pool
 from retention.run import Run
-from retention.world import wait_for_none
 
 RANDOM_STEPS = 30
 CI_SEEDS = range(4)
@@ -79,11 +78,11 @@ def finish(run, random):
     run.check_most_steps_succeeded()
 
 
-def run_seed(world, seed, binary, first_upgrade=steps.upgrade):
+def run_seed(world, seed, binary, upgrade=steps.upgrade):
     random = Random(seed)
     apart, cluster = form_cluster(world, seed, binary)
     run = Run(world)
-    upgrades = [steps.upgrade if number else first_upgrade for number in range(len(run.old_nodes()))]
+    upgrades = [upgrade] if run.old_nodes() else []
     scenario = SCENARIOS[(seed + seed // len(CLUSTERS)) % len(SCENARIOS)]
     try:
         if apart:
@@ -108,7 +107,6 @@ def test_recordings_are_kept_until_a_person_gives_them_up(world, seed):
 def test_a_mass_retag_survives_kills(world, seed):
     for _ in range(2 + seed % 2):
         world.join()
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     run = Run(world)
     try:
         scenarios.retag_twice(run, Random(seed))
@@ -121,7 +119,6 @@ def test_a_mass_retag_survives_kills(world, seed):
 def test_a_replaced_machine_loses_nothing(world, seed):
     for _ in range(2 + seed % 2):
         world.join()
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     run, random = Run(world), Random(seed)
     try:
         scenarios.replace_after_retag(run, random)
@@ -143,11 +140,11 @@ def test_without_an_attic_a_careless_user_loses_files(world):
 
 @pytest.mark.timeout(1800, func_only=True)
 @pytest.mark.parametrize("seed", seeds("100-111"))
-def test_an_upgraded_node_keeps_what_it_has_stored(world, pre_holds_released_binary, seed):
+def test_an_upgraded_cluster_keeps_what_it_has_stored(world, pre_holds_released_binary, seed):
     run_seed(world, seed, pre_holds_released_binary)
 
 
 @pytest.mark.timeout(1800, func_only=True)
 @pytest.mark.parametrize("seed", seeds("112-123"))
-def test_an_upgraded_node_keeps_what_was_trashed_without_proof(world, pre_proof_released_binary, seed):
+def test_an_upgraded_cluster_keeps_what_was_trashed_without_proof(world, pre_proof_released_binary, seed):
     run_seed(world, seed, pre_proof_released_binary, scenarios.when_healthy(scenarios.upgrade_with_original_in_trash))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""A cluster created by an earlier release is upgraded one node at a time, during uploads and playback."""
+"""A cluster of the previous release is upgraded one node at a time, during uploads and playback."""
 import contextlib
 import functools
 import json
@@ -82,16 +82,15 @@ def write_personal_data(cluster, songs, next_tune):
 
 @pytest.mark.timeout(600, func_only=True)
 @pytest.mark.parametrize("order", [(0, 1, 2), (2, 1, 0)], ids=["issuer_first", "issuer_last"])
-def test_three_nodes_are_upgraded_one_by_one(new_node, each_released_binary, next_tune, order):
-    cluster = Cluster(functools.partial(new_node, binary=each_released_binary))
+def test_three_nodes_are_upgraded_one_by_one(new_node, previous_released_binary, next_tune, order):
+    cluster = Cluster(functools.partial(new_node, binary=previous_released_binary))
     nodes = list(cluster.grow(3))
     songs = cluster.upload(nodes[0], [next_tune(seconds=300)])
     long_song, long_tune = songs[0]
     code = nodes[0].request("POST", "/session/code").json()["code"]
     token = requests.post(f"{nodes[0].url}/api/v1/session", json={"code": code}, timeout=60).json()["token"]
 
-    has_personal_data = nodes[0].get("/playlists").status_code != 404
-    unchanged = write_personal_data(cluster, songs, next_tune) if has_personal_data else lambda node: True
+    unchanged = write_personal_data(cluster, songs, next_tune)
 
     for node in (nodes[index] for index in order):
         others = cluster.others(node)

@@ -117,19 +117,3 @@ def test_idle_nodes_do_not_write_to_their_disks(cluster, next_tune):
     before = [files_of(node) for node in nodes]
     time.sleep(150)  # two rounds of every comparison
     assert [files_of(node) for node in nodes] == before
-
-
-@pytest.mark.timeout(600)
-def test_a_mixed_cluster_spreads_songs_and_refuses_a_change(cluster, first_released_binary, next_tune):
-    for number in range(9):
-        node = cluster.add(start=False)
-        if number % 4 == 0:
-            node.binary = first_released_binary
-        node.start()
-    cluster.wait_complete()
-    for entry in cluster.nodes[:2]:
-        song = entry.stored(next_tune())
-        for node in cluster.nodes:
-            wait_until(lambda: node.finds(song, song["title"]), f"{node.name} finds the song", 40)  # noqa: B023
-    refused = at_node(cluster.nodes[1], "cluster", "replication", "--replicas", "4")
-    assert refused.returncode == 1 and all(name in refused.stderr for name in ("node0", "node4", "node8"))

@@ -166,7 +166,7 @@ def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next
 def test_one_connection_serves_every_node_also_after_keys_rotate(hosts, lan, services, next_tune):
     first, second, *leaving = form_cluster([hosts.host(lan) for _ in range(4)])
     song = first.stored(next_tune(seconds=32, title=TITLE))
-    wait_until(lambda: status(first)["state"] == "disconnected", "the cluster has the feature level")
+    assert status(first)["state"] == "disconnected"
     connect_listenbrainz(first, services)
     configure_lastfm(first, services)
     services.approved = True

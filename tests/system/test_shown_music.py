@@ -196,25 +196,6 @@ def test_new_and_removed_songs_show_at_once(new_node):
     assert values(paged(ana, "/songs"), "title") == ["Tune 0"] and values(paged(ana, "/artists"), "song_count") == [1]
 
 
-def test_the_setting_survives_a_node_of_0_8_0(new_node, pre_zones_released_binary):
-    cluster = Cluster(new_node)
-    old = cluster.add(start=False)
-    current, old.binary = old.binary, pre_zones_released_binary
-    old.start()
-    new = cluster.grow(2)[1]
-    ana = User.create(new, "ana")
-    hidden = hide(ana, only_mine=True, people=["bob"])
-    ana.do("PATCH", "/me/profile", {"skipped_genres": ["Polka"]})
-    there = ana.at(old)
-    wait_until(lambda: there.get("/me/profile")["skipped_genres"] == ["Polka"], "the older node has the profile")
-    there.do("PATCH", "/me/profile", {"name": "Ana"})
-    wait_until(lambda: ana.get("/me/profile")["name"] == "Ana", "its change arrives")
-    assert ana.get("/me/hidden") == hidden
-    assert new.stop() == old.stop() == 0
-    old.binary = current
-    assert ana.at(old.start()).get("/me/hidden") == hidden
-
-
 def test_no_list_offers_a_copy_or_a_song_that_cannot_be_played(new_node, tmp_path):
     hers, his = tmp_path / "ana", tmp_path / "bob"
     rip(hers, "Björk", "Tides", genre="Pop")

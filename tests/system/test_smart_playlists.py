@@ -5,7 +5,7 @@ import json
 import pytest
 from cluster import Cluster
 from fixtures import mp3
-from kadenza import BINARY, assert_problem, wait_until
+from kadenza import assert_problem, wait_until
 from listening import User, titles
 from subsonic import App
 
@@ -132,26 +132,13 @@ def test_an_nsp_file_refers_to_a_later_one_and_is_copied(new_node, tmp_path, how
     assert copy["comment"] == "", "with the comment of the original, it would follow that one's file"
 
 
-def test_waits_for_the_upgrade_and_is_the_same_through_every_node(new_node, second_released_binary, next_tune):
-    cluster = Cluster(lambda *arguments, **options: new_node(*arguments, binary=second_released_binary, **options))
-    first, second = cluster.grow(2)
+def test_a_random_order_is_the_same_through_every_node(new_node, next_tune):
+    first, second = Cluster(new_node).grow(2)
     for _ in range(8):
         first.stored(next_tune())
-    body = {"name": "Shuffled", "rules": {"all": [], "sort": "random", "limit": 5, "refreshDelay": "1000w"}}
-
-    def upgrade(node):
-        assert node.stop() == 0
-        node.binary = BINARY
-        node.start()
-        cluster.wait_complete()
-
-    upgrade(first)
-    user = User(first, first.token)
-    assert user.request("POST", "/playlists", json=body).json()["message_id"] == "smart_playlists_need_upgrade"
-    upgrade(second)
-    playlist = wait_until(lambda: user.request("POST", "/playlists", json=body), "the feature level rises", 60).json()
-    elsewhere = User(second, second.token)
+    user, elsewhere = User(first, first.token), User(second, second.token)
+    rules = {"all": [], "sort": "random", "limit": 5, "refreshDelay": "1000w"}
+    playlist = user.do("POST", "/playlists", {"name": "Shuffled", "rules": rules})
     wait_until(lambda: second.json("/totals")["songs"] == 8, "the second node lists every song")
     assert titles(elsewhere.playlist(playlist)) == titles(user.playlist(playlist))
     assert playlist["song_count"] == 5
-    cluster.close()

@@ -6,7 +6,6 @@ import shlex
 import shutil
 
 from kadenza import wait_until
-from retention.world import wait_for_none
 from test_holds import album, back_up, scan
 
 
@@ -88,7 +87,6 @@ def test_status_follows_a_friends_pause(world):
 
 def test_status_says_how_to_finish_undoing_a_change(world):
     ana, _ = world.join(), world.join()
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     files = album("Tides", 0)
     back_up(ana, files)
     scan(ana, {next(iter(files)): next(iter(album("Tides", 10).values()))})
@@ -97,7 +95,6 @@ def test_status_says_how_to_finish_undoing_a_change(world):
 
 def test_status_names_damage_and_the_command_that_repairs_it(world):
     ana, _ = world.join(), world.join()
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     files = album("Tides\x1b[2J", 0, extension="flac")
     back_up(ana, files)
     path, content = next(iter(files.items()))

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Each byte crosses the link once, and when its owner allows: deltas, local copies, seeding and uplink limits."""
 import contextlib
-import functools
 import hashlib
 import io
 import os
@@ -146,7 +145,6 @@ def test_retags_travel_as_deltas_and_every_version_comes_back(pair, tmp_path):
 def test_a_replaced_upload_travels_as_a_delta_or_whole_if_the_old_copy_is_corrupt(pair, tmp_path):
     (ben, ana), path = pair, noisy_song(tmp_path / "Music" / "one.flac", 8)
     song = ana.stored(path.read_bytes())
-    wait_until(lambda: ana.cli_json("cluster", "members", "--data", ana.data)["feature_level"] >= 8, "holds work")
     with traffic(pair, 0):
         ana.cli_json("song", "replace", song["id"], collection.retag(path, genre="Drone"))
         wait_stored(ben, path.parent)
@@ -154,20 +152,6 @@ def test_a_replaced_upload_travels_as_a_delta_or_whole_if_the_old_copy_is_corrup
     ana.cli_json("song", "replace", song["id"], collection.retag(path, genre="Ambient"))
     wait_stored(ben, path.parent)
     assert ben.blobs()[digest(path)].read_bytes() == path.read_bytes()
-
-
-@pytest.mark.parametrize("old", [0, 1])
-def test_a_retag_is_backed_up_beside_an_older_node(new_node, tmp_path, pre_proof_released_binary, old):
-    cluster, path = Cluster(new_node), noisy_song(tmp_path / "Music" / "one.flac", 3)
-    for number in range(2):
-        cluster.new_node = functools.partial(new_node, binary=pre_proof_released_binary) if number == old else new_node
-        cluster.add()
-    ben, ana = cluster.grow(2)
-    add(ana, path.parent)
-    wait_backed_up(ana)
-    embed(path, noisy_picture(1))
-    folder(ana, "scan")
-    wait_stored(ben, path.parent)
 
 
 @pytest.mark.full

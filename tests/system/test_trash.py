@@ -8,7 +8,7 @@ import subprocess
 import pytest
 from cluster import Cluster
 from fixtures import collection
-from kadenza import BINARY, assert_problem, free_port, wait_until
+from kadenza import assert_problem, free_port, wait_until
 from listening import User
 from test_folders import coverage, folder, tree, write_album
 
@@ -240,11 +240,3 @@ def test_mistakes_delete_nothing(new_node, next_tune, tmp_path):
     assert node.cli("login", "--code", code, env=as_eve).returncode == 0
     assert node.cli("trash", "empty", "--yes", env=as_eve).returncode == 4
     assert len(trash(node)) == 1 and node.audio(listed).ok
-
-
-def test_the_commands_against_a_node_without_a_trash(new_node, next_tune, pre_holds_released_binary):
-    node = new_node(binary=pre_holds_released_binary)
-    song = node.stored(next_tune(title="Old"))
-    shown = node.cli("song", "show", song["id"], binary=BINARY)
-    assert shown.returncode == 0 and "Old" in shown.stdout
-    assert "too old" in node.cli("trash", "list", binary=BINARY).stderr

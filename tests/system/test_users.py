@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Users, sessions, app passwords and invitations, over REST and the command line, alone and in a cluster."""
-import functools
 import hashlib
 import json
 from concurrent.futures import ThreadPoolExecutor
@@ -8,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 import requests
 from cluster import Cluster, Partition, at_node
-from kadenza import BINARY, assert_problem, wait_until
+from kadenza import assert_problem, wait_until
 from test_account import account, as_user, log_in
 
 PASSWORD = "long enough"
@@ -273,23 +272,3 @@ def test_app_passwords_outlive_key_rotations(new_node):
         removal = at_node(first, "cluster", "remove", leaving.name, "--json", "--yes")
         assert json.loads(removal.stdout)["name"] == leaving.name
     assert app_works(first, secret)
-
-
-@pytest.mark.timeout(300)
-def test_a_node_of_the_first_release_follows_account_changes(new_node, first_released_binary):
-    cluster = Cluster(functools.partial(new_node, binary=first_released_binary))
-    old, new = cluster.grow(2)
-    new.stop()
-    new.binary = BINARY
-    new.start()
-    token = new_user(new, "ana")
-    secret = account(new, "app-password", "add", "ana", "--label", "phone")["password"]
-    wait_until(lambda: is_valid(old, token), "the session arrives")
-    account(new, "disable", "ana")
-    wait_until(lambda: not is_valid(old, token), "the session ends")
-    assert log_in(old, "ana", PASSWORD).status_code == 401
-    account(new, "enable", "ana")
-    new.stop()
-    old.stop()
-    old.binary = BINARY
-    assert app_works(old.start(), secret)

@@ -145,22 +145,6 @@ def test_status_counts_the_songs_for_which_other_places_lack_room(cluster, next_
     assert not only_outside([friend], songs)
 
 
-def test_status_counts_the_songs_that_wait_for_an_upgrade(cluster, next_tune, pre_zones_released_binary):
-    old = cluster.add("--capacity", "1GB", start=False)
-    old.binary = pre_zones_released_binary
-    old.start()
-    house = [cluster.add("--zone", "home", "--capacity", "1TB") for _ in range(3)]
-    cluster.wait_complete()
-    songs = cluster.upload(house[0], [next_tune() for _ in range(6)])
-
-    def is_counted():
-        warning = problems(house[0]).get("songs_in_one_zone_old_nodes", "")
-        return f"only: {len(only_outside([old], songs))}. Upgrade" in warning and old.name in warning
-
-    wait_until(is_counted, "doctor counts the songs in one place", 30)
-    assert status(house[0])["verdict"]["state"] == "attention"
-
-
 def test_the_last_node_elsewhere_is_missed_asleep_and_its_drain_waits(cluster, next_tune):
     house = [cluster.add("--zone", "home", "--capacity", "1TB") for _ in range(3)]
     friend = cluster.add("--zone", "friend", "--capacity", "1GB")

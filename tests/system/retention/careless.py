@@ -163,7 +163,6 @@ class Careless:
 def run_careless(world, random, *options, nodes=2):
     for _ in range(nodes):
         world.join(*options)
-    wait_for_none(lambda: not world.has_holds(), "the feature level rises")
     user = Careless(world, random)
     for _ in range(6):
         user.edit()

@@ -113,7 +113,6 @@ def restore_backup(run, random):
     run.note(f"the data folder of {node.name} is restored from its backup")
     before_data_is_lost(run, node)
     run.world.restore_backup(node)
-    wait_for_none(lambda: not run.world.has_holds(), "a backup from before the upgrade learns the feature level")
     run.catch_up()
 
 

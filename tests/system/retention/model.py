@@ -171,10 +171,10 @@ class Model:
                 folder.history |= folder.ever & {(claim.path, one) for one in folder.retags(claim.file)}
         self.unwanted.clear()
 
-    def expire_without_proof(self, upgraded):
-        """A node of 0.6.0 deletes whatever is due in the trash. Only the `upgraded` keep their originals out of it."""
+    def expire_without_proof(self):
+        """A node of 0.6.0 deletes whatever is due in the trash."""
         for claim in self.protected():
-            if claim.folder and claim.until <= self.day and not (claim.folder in upgraded and self.is_original(claim)):
+            if claim.folder and claim.until <= self.day:
                 claim.audio_until = self.day
 
     # ---- songs

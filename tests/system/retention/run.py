@@ -62,7 +62,7 @@ class Run:
     def allow_for_old_nodes(self):
         """Call it when time or a person may have expired a part of the trash."""
         if self.old_nodes():
-            self.model.expire_without_proof(self.upgraded)
+            self.model.expire_without_proof()
 
     def look(self, node):
         self.world.settle(node)
@@ -126,7 +126,6 @@ class Run:
     def catch_up(self, first=None):
         self.world.connect()
         if not self.model.has_holds and self.world.is_whole and not self.old_nodes():
-            wait_for_none(lambda: not self.world.has_holds(), "the feature level rises")
             self.model.claims = self.claims()
             self.model.has_holds = True
             self.world.backed_up_before_holds = set(self.world.backups)
@@ -157,7 +156,7 @@ class Run:
     def fetch_backup(self, node, source, is_wanted):
         """Yields the folder's originals and its last versions, as long as one of its files is wanted."""
         folder = self.model.folders[source.name]
-        reader = next((one for one in (node, source) if keeps_originals(one.binary)), None)
+        reader = node if keeps_originals(node.binary) else None
         if source.disk.id and reader and any(map(is_wanted, folder.gone() - set(folder.latest.values()))):
             yield from self.world.restored(reader, "folder", "restore", source.disk.id, "--originals").values()
             reader = None
@@ -194,12 +193,11 @@ class Run:
             wait_for_none(unfetched, what)
 
     def check_originals(self, node):
-        """An overwritten recording is part of its folder's backup. In the trash, a node of 0.6.0 would expire it."""
+        """An overwritten recording is part of its folder's backup. Release 0.6.0 put it in the trash."""
         for source in self.world.others(*self.old_nodes()):
             claims = [claim for claim in self.claims() if claim.folder == source.name and self.model.is_original(claim)]
-            if keeps_originals(source.binary):
-                self.wait_fetched(claims, functools.partial(self.fetch_backup, node, source),
-                                  f"the backup of {source.name} has its originals")
+            self.wait_fetched(claims, functools.partial(self.fetch_backup, node, source),
+                              f"the backup of {source.name} has its originals")
             self.upgraded.add(source.name)
 
     def check_fetchable(self, node):

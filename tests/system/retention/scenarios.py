@@ -140,7 +140,7 @@ def replace_after_retag(run, random):
 
 
 def upgrade_with_original_in_trash(run, random):
-    """Release 0.6.0 takes a worse encoding for an edit. The other nodes still run it when the 30 days end."""
+    """Release 0.6.0 takes a worse encoding for an edit. The 30 days end after the upgrade."""
     node = pick_source(run, random, old=True)
     folder = run.model.folders[node.name]
     new = [file for file in every_format() if file.track and not any(file.is_version_of(one) for _, one in folder.ever)]
@@ -151,5 +151,5 @@ def upgrade_with_original_in_trash(run, random):
     run.scan(node)
     wait_for_none(lambda: set(album) - {entry.get("path") for entry in trash(node)}, "the good files are in the trash")
     steps.pass_days(run, random, pick(random, [2, RETENTION_DAYS - 1]))
-    steps.upgrade_node(run, node)
+    steps.upgrade(run, random)
     steps.pass_days(run, random, RETENTION_DAYS + 1)

@@ -488,15 +488,11 @@ def reunite(run, random):
     run.catch_up()
 
 
-def upgrade_node(run, node):
-    run.note(f"{node.name} is upgraded")
-    run.model.unwanted.clear()  # it releases its overwritten files anew
-    run.world.upgrade(node)
-    run.catch_up()
-
-
 def upgrade(run, random):
-    upgrade_node(run, pick(random, run.old_nodes()))
+    run.note("all nodes are upgraded")
+    run.model.unwanted.clear()  # they release their overwritten files anew
+    run.world.upgrade()
+    run.catch_up()
 
 
 def pass_days(run, random, days):

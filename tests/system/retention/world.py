@@ -129,7 +129,8 @@ def uptime_ms(node, add=0):
     with contextlib.closing(sqlite3.connect(node.data / "library.db", timeout=TIMEOUT)) as database, database:
         if add:
             database.execute("UPDATE totals SET value = value + ? WHERE name = 'uptime_ms'", (add,))
-        return database.execute("SELECT value FROM totals WHERE name = 'uptime_ms'").fetchone()[0]
+        # The first release has no such row.
+        return database.execute("SELECT coalesce(max(value), 0) FROM totals WHERE name = 'uptime_ms'").fetchone()[0]
 
 
 def catalogue_digests(node):
@@ -266,11 +267,14 @@ class World(Cluster):
         else:
             assert node.stop() == 0
 
-    def upgrade(self, node):
-        if node in self.running:
-            self.stop(node)
-        node.binary = BINARY
-        self.start(node)
+    def upgrade(self, *nodes, binary=BINARY):
+        """These nodes at once; all by default. Those that were off start too."""
+        nodes = nodes or self.nodes
+        for node in nodes:
+            if node in self.running:
+                self.stop(node)
+            node.binary = binary
+        self.start(*nodes)
         self.connect()
 
     def replace_data(self, node, as_successor=False):
@@ -382,6 +386,7 @@ class World(Cluster):
             wait_for_none(functools.partial(unreached, node), f"{node.name} reaches the other nodes")
 
     def has_holds(self):
+        """False on 0.5.0, and on a cluster of 0.6.0 that has only just formed."""
         if self.is_standalone:
             return True
         return all(control(node, "members")["feature_level"] >= HOLDS_LEVEL for node in self.running)
