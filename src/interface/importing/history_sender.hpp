@@ -27,7 +27,7 @@ class HistorySender {
   HistorySender(middleware::Client& client, Options options)
       : client_(client), options_(std::move(options)) {}
 
-  /// Sends Kadenza's own export unchanged. Must not be used for a dry run.
+  /// Sends Kadenza's own export unchanged.
   core::Task<core::Result<boost::json::value>> send_backup(std::string bytes);
   /// For the account `user`; empty: the caller's. With `hash_files`, a dry run first tells the few files
   /// whose hash could decide their match, since hashing a whole collection takes hours. Later calls reuse
