@@ -7,6 +7,8 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "core/parse_time.hpp"
+
 namespace kadenza::core {
 namespace {
 
@@ -20,12 +22,6 @@ bool begins_like(std::string_view text, std::string_view form) {
   return std::ranges::equal(text.substr(0, form.size()), form, fits);
 }
 
-int digits_at(std::string_view text, std::size_t at, std::size_t count) {
-  int value = 0;
-  for (const char c : text.substr(at, count)) value = value * 10 + (c - '0');
-  return value;
-}
-
 std::optional<std::uint64_t> whole_number(const json::value& value, std::uint64_t largest) {
   if (!value.is_number()) return std::nullopt;
   const auto number = value.to_number<double>();
@@ -37,28 +33,24 @@ std::optional<std::uint64_t> whole_number(const json::value& value, std::uint64_
 }  // namespace
 
 std::optional<WallTime> parse_rfc3339(std::string_view text) {
-  namespace chrono = std::chrono;
+  // parse_time() alone would take short fields, and neither a leap second nor a fraction of any length.
   constexpr std::string_view kForm = "0000-00-00T00:00:00";
   if (!begins_like(text, kForm)) return std::nullopt;
-  const auto date = chrono::year(digits_at(text, 0, 4)) / digits_at(text, 5, 2) / digits_at(text, 8, 2);
-  const int hour = digits_at(text, 11, 2);
-  const int minute = digits_at(text, 14, 2);
-  const int second = digits_at(text, 17, 2);
-  if (!date.ok() || hour > 23 || minute > 59 || second > 60) return std::nullopt;
-  WallTime time = chrono::sys_days(date) + chrono::seconds((hour * 60 + minute) * 60 + second);
+  std::string plain(text.substr(0, kForm.size()));
   text.remove_prefix(kForm.size());
+  const bool is_leap = plain.ends_with("60");
+  if (is_leap) plain.replace(plain.size() - 2, 2, "59");
   if (begins_like(text, ".0")) {
-    text.remove_prefix(1);
-    for (int scale = 100; begins_like(text, "0"); scale /= 10, text.remove_prefix(1)) {
-      time += chrono::milliseconds(digits_at(text, 0, 1) * scale);
-    }
+    const auto fraction = text.substr(0, text.find_first_not_of("0123456789", 1));
+    plain += fraction.substr(0, 4);
+    text.remove_prefix(fraction.size());
   }
-  if (text != "Z") {
-    if (text.size() != 6 || !(begins_like(text, "+00:00") || begins_like(text, "-00:00")))
-      return std::nullopt;
-    time += chrono::minutes(digits_at(text, 1, 2) * 60 + digits_at(text, 4, 2)) * (text[0] == '-' ? 1 : -1);
-  }
-  if (static_cast<std::uint64_t>(time.time_since_epoch().count()) > kLatestMilliseconds) return std::nullopt;
+  if (text == "Z") text = "+00:00";
+  if (!begins_like(text, "+00:00") && !begins_like(text, "-00:00")) return std::nullopt;
+  auto time = parse_time(plain.append(text), "%FT%T%Ez");
+  if (time && is_leap) *time += std::chrono::seconds(1);
+  if (!time || static_cast<std::uint64_t>(time->time_since_epoch().count()) > kLatestMilliseconds)
+    return std::nullopt;
   return time;
 }
 

@@ -4,10 +4,11 @@
 #include <algorithm>
 #include <array>
 #include <concepts>
-#include <cstdio>
 
 #include <fmt/compile.h>
 #include <fmt/format.h>
+
+#include "core/parse_time.hpp"
 
 namespace kadenza::views {
 
@@ -58,27 +59,6 @@ struct Digits {
   std::chrono::hh_mm_ss<core::WallTime::duration> clock;
 };
 
-struct Parts {
-  int year = 0;
-  char month[4] = {};
-  int day = 0, hour = 0, minute = 0, second = 0;
-};
-
-std::optional<std::chrono::sys_seconds> to_time(const Parts& parts) {
-  const auto month = std::find(kMonths.begin(), kMonths.end(), parts.month);
-  if (month == kMonths.end() || parts.day < 1 || parts.hour < 0 || parts.hour > 23 || parts.minute < 0 ||
-      parts.minute > 59 || parts.second < 0 || parts.second > 60)
-    return std::nullopt;
-  const std::chrono::year_month_day date{
-      std::chrono::year(parts.year), std::chrono::month(static_cast<unsigned>(month - kMonths.begin()) + 1),
-      std::chrono::day(static_cast<unsigned>(parts.day))};
-  if (!date.ok()) return std::nullopt;
-  const auto time = std::chrono::sys_days(date) + std::chrono::hours(parts.hour) +
-                    std::chrono::minutes(parts.minute) + std::chrono::seconds(parts.second);
-  if (time < kEarliest || time > kLatest) return std::nullopt;
-  return time;
-}
-
 }  // namespace
 
 std::string http_date(core::WallTime time) {
@@ -96,30 +76,11 @@ std::string http_date(core::WallTime time) {
 }
 
 std::optional<std::chrono::sys_seconds> parse_http_date(std::string_view text) {
-  if (text.size() > 40) return std::nullopt;
-  const std::string copy(text);
-  Parts parts;
-  int end = -1;
-  const auto complete = [&] { return end == static_cast<int>(copy.size()); };
-
-  if (std::sscanf(copy.c_str(), "%*3[A-Za-z], %2d %3[A-Za-z] %4d %2d:%2d:%2d GMT%n", &parts.day, parts.month,
-                  &parts.year, &parts.hour, &parts.minute, &parts.second, &end) == 6 &&
-      complete())
-    return to_time(parts);
-
-  end = -1;  // RFC 850: "Sunday, 06-Nov-94 08:49:37 GMT"
-  if (std::sscanf(copy.c_str(), "%*9[A-Za-z], %2d-%3[A-Za-z]-%2d %2d:%2d:%2d GMT%n", &parts.day, parts.month,
-                  &parts.year, &parts.hour, &parts.minute, &parts.second, &end) == 6 &&
-      complete()) {
-    parts.year += parts.year < 70 ? 2000 : 1900;
-    return to_time(parts);
+  // The second is that of RFC 850, and the third that of asctime().
+  for (const char* format : {"%a, %d %b %Y %T GMT", "%a, %d-%b-%y %T GMT", "%a %b %d %T %Y"}) {
+    if (const auto time = core::parse_time(text, format); time >= kEarliest && time <= kLatest)
+      return std::chrono::floor<std::chrono::seconds>(*time);
   }
-
-  end = -1;  // asctime: "Sun Nov  6 08:49:37 1994"
-  if (std::sscanf(copy.c_str(), "%*3[A-Za-z] %3[A-Za-z] %2d %2d:%2d:%2d %4d%n", parts.month, &parts.day,
-                  &parts.hour, &parts.minute, &parts.second, &parts.year, &end) == 6 &&
-      complete())
-    return to_time(parts);
   return std::nullopt;
 }
 

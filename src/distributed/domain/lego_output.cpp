@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/message_ids.hpp"
+#include "core/parse_time.hpp"
 #include "distributed/domain/records.hpp"
 
 namespace kadenza::distributed::domain {
@@ -19,9 +20,10 @@ std::string_view without_trailing_space(std::string_view text) {
 
 core::WallTime end_of_rate_limit(std::string_view output, core::WallTime now) {
   constexpr std::string_view kMarker = "retry after ";
+  constexpr std::size_t kTimeLength = std::string_view("2027-01-02 10:00:00").size();
   if (const auto at = output.rfind(kMarker); at != std::string_view::npos) {
     for (const char* format : {"%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M:%S"}) {
-      if (const auto time = parse_time(output.substr(at + kMarker.size()), format))
+      if (const auto time = core::parse_time(output.substr(at + kMarker.size(), kTimeLength), format))
         return std::clamp<core::WallTime>(*time, now, now + std::chrono::days(8));
     }
   }

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <ctime>
 
 #include <boost/json/parse.hpp>
 
+#include "core/parse_time.hpp"
 #include "core/text.hpp"
 
 namespace kadenza::distributed::domain {
@@ -18,25 +18,20 @@ constexpr const char* kHttpDate = "%a, %d %b %Y %H:%M:%S GMT";
 
 }  // namespace
 
-std::optional<core::WallTime> parse_time(std::string_view text, const char* format) {
-  std::tm parts{};
-  if (::strptime(std::string(text.substr(0, 64)).c_str(), format, &parts) == nullptr) return std::nullopt;
-  return core::WallTime(std::chrono::seconds(::timegm(&parts)));
-}
-
 std::optional<core::WallTime> parse_retry_after(std::string_view value, core::WallTime now) {
   if (const auto seconds = core::parse_integer<std::uint64_t>(value)) {
     const auto limited = std::min(*seconds, static_cast<std::uint64_t>(kRetryAfterMax.count()));
     return now + std::chrono::seconds(limited);
   }
-  const auto date = parse_time(value, kHttpDate);
+  const auto date = core::parse_time(value, kHttpDate);
   if (!date) return std::nullopt;
   return std::clamp<core::WallTime>(*date, now, now + kRetryAfterMax);
 }
 
 Outcome<std::string> parse_directory(const HttpReply& reply, const std::string& url, core::WallTime now) {
   // On a wrong clock every certificate looks expired, and renewing them would use up the weekly limit.
-  if (const auto date = parse_time(reply.date, kHttpDate); date && abs(*date - now) > std::chrono::days(1)) {
+  if (const auto date = core::parse_time(reply.date, kHttpDate);
+      date && abs(*date - now) > std::chrono::days(1)) {
     return core::fail(
         core::Errc::kUnavailable,
         core::message("domain_clock_wrong", "This machine's clock is wrong by more than a day. Enable NTP."));

@@ -41,8 +41,6 @@ struct Failure : core::Error {
 template <class T = void>
 using Outcome = std::expected<T, Failure>;
 
-/// `format` as for strptime(), in UTC. Text after the time is ignored.
-std::optional<core::WallTime> parse_time(std::string_view text, const char* format);
 /// A Retry-After header, seconds or a date, as a time within the next 8 days.
 std::optional<core::WallTime> parse_retry_after(std::string_view value, core::WallTime now);
 

@@ -22,6 +22,7 @@
 #include "core/json_getters.hpp"
 #include "core/json_input.hpp"
 #include "core/message_json.hpp"
+#include "core/parse_time.hpp"
 #include "interface/folder/fitting_names.hpp"
 #include "interface/folder/restore_target.hpp"
 #include "interface/i18n.hpp"
@@ -382,12 +383,14 @@ core::Result<core::WallTime> parse_restore_date(const std::string& text) {
       return core::WallTime(std::chrono::milliseconds(static_cast<std::int64_t>(seconds * 1000)));
   }
   for (const char* format : {"%F", "%F %R", "%F %T", "%FT%R", "%FT%T"}) {
+    const auto local = core::parse_time(text, format);
+    if (!local) continue;
+    // Through mktime(), because std::chrono::current_zone() ignores TZ.
+    const std::time_t as_utc = std::chrono::floor<std::chrono::seconds>(*local).time_since_epoch().count();
     std::tm parts{};
-    const char* end = ::strptime(text.c_str(), format, &parts);
-    if (end == nullptr || *end != '\0') continue;
+    ::gmtime_r(&as_utc, &parts);
     parts.tm_isdst = -1;
-    const int day = parts.tm_mday;  // mktime() turns 30 February into a day of March
-    if (const auto seconds = std::mktime(&parts); seconds >= 0 && parts.tm_mday == day)
+    if (const auto seconds = std::mktime(&parts); seconds >= 0)
       return core::WallTime(std::chrono::seconds(seconds));
   }
   return core::fail(

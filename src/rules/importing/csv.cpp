@@ -10,6 +10,7 @@
 #include <csv.h>
 #include <fmt/format.h>
 
+#include "core/parse_time.hpp"
 #include "core/text.hpp"
 #include "rules/importing/names.hpp"
 #include "rules/ingest/encoding.hpp"
@@ -136,12 +137,11 @@ std::optional<Columns> named_columns(const Row& row) {
 
 /// "31 Jan 2021 12:34" or "31 Jan 2021, 12:34", in UTC.
 std::optional<core::WallTime> lastfm_time(std::string_view cell) {
-  constexpr std::string_view kMonths = "jan feb mar apr may jun jul aug sep oct nov dec";
-  const auto words = words_of(cell);
-  const auto at = words.size() == 5 && words[1].size() == 3 ? kMonths.find(words[1]) : std::string_view::npos;
-  if (at == std::string_view::npos) return std::nullopt;
-  return parse_time(
-      fmt::format("{}-{:02}-{:0>2} {:0>2}:{}", words[2], at / 4 + 1, words[0], words[3], words[4]));
+  for (const char* format : {"%d %b %Y %R", "%d %b %Y, %R"}) {
+    if (const auto time = core::parse_time(core::trimmed(cell), format); time >= core::WallTime())
+      return time;
+  }
+  return std::nullopt;
 }
 
 /// Artist, album, title and time, as lastfm-to-csv writes them.
