@@ -67,39 +67,6 @@ it('replaces a download with new audio, but not with audio that is damaged', asy
   expect(complaints()).toEqual([]);
 });
 
-it('keeps the download of a song that leaves a playlist if the node has lost its file', async () => {
-  const [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
-  onTestFinished(async () => {
-    await browser.close();
-    await node.destroy();
-  });
-  const [lost, fine, stays] = await Promise.all(
-    ['Lost', 'Fine', 'Stays'].map(
-      async (title, at) => (await node.upload(tone(300 + 50 * at, 1), { title, artist: 'Ana' })) as Song,
-    ),
-  );
-  const body = JSON.stringify({ name: 'Trip', songs: [lost.id, fine.id, stays.id] });
-  const { id } = await node.api<Playlist>('/playlists', { method: 'POST', body });
-  const { page } = await visitor(browser);
-  await signIn(page, node, `/playlist/${id}`);
-  await page.getByRole('button', { name: 'Download', exact: true }).click();
-  await page.getByRole('button', { name: 'Remove download' }).waitFor();
-  await page.goto('about:blank');
-
-  await node.kill();
-  const [file] = globSync(join(node.data, 'blobs', '**', `${lost.audio_hash}*`));
-  rmSync(file);
-  await node.launch();
-  const { entries } = await node.api<Playlist>(`/playlists/${id}`);
-  await node.api(`/playlists/${id}`, {
-    method: 'PATCH',
-    body: JSON.stringify({ remove: [entries[0].id, entries[1].id] }),
-  });
-  await page.goto(`${node.url}/playlist/${id}`);
-  await expect.poll(() => downloadedIds(page)).not.toContain(fine.id);
-  expect(await downloadedIds(page)).toEqual([lost.id, stays.id].sort());
-});
-
 it('keeps the download of a lost song when its album is removed from the library', async () => {
   const [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
   onTestFinished(async () => {

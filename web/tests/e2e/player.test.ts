@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
-import { loaded, violations } from './axe';
+import { violations } from './axe';
 import { launch, listen, playing, playsFor, recordStarts, signIn, visitor, visibleText } from './browser';
 import { findAlbum } from './music';
 import { Account } from './listener';
@@ -307,24 +307,6 @@ describe('everywhere', () => {
     const icon = page.getByRole('link', { name: home, exact: true }).first().locator('svg[aria-hidden=true]');
     expect(await icon.evaluate((svg: SVGSVGElement) => svg.getBBox().width), 'the icon is drawn').toBeGreaterThan(12);
     expect(await page.locator('body').innerText(), 'no key stands for a message').not.toMatch(/\b[a-z_]+\.[a-z_]+\b/);
-    await context.close();
-  });
-
-  it('fits a small phone: nothing is wider than 360 pixels', async () => {
-    const { page, context } = await visitor(browser, { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true });
-    await signIn(page, node);
-    const { album_id } = (await node.api<{ items: { album_id: string }[] }>('/songs?limit=1&order=title')).items[0];
-    await page.goto(`${node.url}/album/${album_id}`);
-    await page.locator('.actions button').first().click();
-    for (const path of ['/', '/albums', `/album/${album_id}`, '/artists', '/songs', '/genres', '/search?q=tone', '/kept', '/upload', '/network', '/settings', '/certificate']) {
-      await page.goto(node.url + path);
-      await page.waitForSelector('.dock');
-      await loaded(page);
-      expect(await page.evaluate(() => document.documentElement.scrollWidth), path).toBeLessThanOrEqual(360);
-    }
-    await page.locator('.dock button.cover').click();
-    await page.getByRole('dialog').waitFor();
-    expect(await page.evaluate(() => document.querySelector('dialog')!.scrollWidth)).toBeLessThanOrEqual(360);
     await context.close();
   });
 

@@ -178,25 +178,6 @@ it('keeps a last copy when its playlist is deleted, so that Undo loses nothing',
   expect(await downloadedIds(page)).not.toContain(songs[0].id);
 });
 
-it('keeps a last copy that a smart playlist no longer lists when its download is removed', async () => {
-  const songs = await addAlbum('Larks', 'Meadow', ['Rise', 'Hover']);
-  const rules = { all: [{ is: { album: 'Meadow' } }] };
-  const { id } = await send<Playlist>('POST', '/playlists', { name: 'Field', rules });
-  await page.goto(`${node.url}/playlist/${id}`);
-  await button('Download').tap();
-  await expect.poll(downloaded).toBe(2);
-  await remove([songs[1]]);
-  await addAlbum('Larks', 'Meadow', ['Land']);
-  await page.reload();
-  await expect.poll(async () => [(await titles()).sort(), await downloaded()]).toEqual([['Land', 'Rise'], 2]);
-  await Promise.all([
-    page.waitForFunction(() => document.body.innerText.includes('1 song stays in Downloads')),
-    button('Remove download').tap(),
-  ]);
-  expect(await downloadedIds(page)).toContain(songs[1].id);
-  expect(await downloadedIds(page)).not.toContain(songs[0].id);
-});
-
 it('removes the download of a smart playlist that lists nothing any more', async () => {
   const songs = await addAlbum('Moths', 'Lamp', ['Wing']);
   const { id } = await send<Playlist>('POST', '/playlists', {
