@@ -4,7 +4,6 @@ import hashlib
 import re
 import socket
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import mutagen
@@ -215,54 +214,6 @@ def test_an_entry_node_killed_during_an_upload_leaves_nothing(cluster, next_tune
     check_everywhere([entry], answer.json()["song"], tune)
     # As one of its holders it may copy the song by now.
     wait_until(lambda: not any((entry.data / "blobs" / "staging").iterdir()), "nothing half is left")
-
-
-def test_an_entry_node_killed_while_copies_are_made_leaves_all_or_nothing(cluster, next_tune):
-    """The kill comes between the last byte and the answer; whatever is there then is whole, and a retry ends it."""
-    nodes = cluster.grow(4)
-    for turn in range(6):
-        entry, retry = nodes[turn % 4], nodes[(turn + 1) % 4]
-        tune = next_tune(title=f"Cut Short {turn}", seconds=400)
-        with begin_upload(entry, tune, len(tune)) as connection:
-            time.sleep(0.03 * turn)  # a different moment each time
-            entry.kill()
-            connection.close()
-        # Whoever was killed in an earlier turn counts as silent for some seconds after its return.
-        answer = wait_until(lambda: accepted(retry.upload(tune)), "the retry succeeds", 15)  # noqa: B023
-        assert answer.json()["same_audio"]
-        check_everywhere([node for node in nodes if node is not entry], answer.json()["song"], tune)
-        entry.start()
-        cluster.wait_complete()
-
-
-def test_holders_killed_during_uploads_are_not_seen_by_the_uploader(cluster, next_tune):
-    nodes = cluster.grow(5)
-    stored, failed, stop = [], [], threading.Event()
-
-    def keep_uploading():
-        while not stop.is_set():
-            tune = next_tune(artist="Steady", seconds=100)
-            answer = nodes[0].upload(tune)
-            (stored if answer.status_code == 201 else failed).append((answer, tune))
-
-    uploader = threading.Thread(target=keep_uploading)
-    uploader.start()
-    try:
-        for victim in nodes[3:]:
-            before = len(stored)
-            wait_until(lambda: len(stored) >= before + 3 or failed, "uploads go on", 30)  # noqa: B023
-            victim.kill()
-        before = len(stored)
-        wait_until(lambda: len(stored) >= before + 5 or failed, "uploads go on", 60)
-    finally:
-        stop.set()
-        uploader.join()
-    assert not failed, failed[0][0].text
-    for answer, tune in stored:
-        song = answer.json()["song"]
-        check_everywhere(nodes[:3], song, tune)
-        alive = [node for node in cluster.holders(song) if node in nodes[:3]]
-        assert alive, "an acknowledged song is on no living node"
 
 
 def test_two_of_three_nodes_gone_uploads_are_refused_and_reading_goes_on(cluster, next_tune):

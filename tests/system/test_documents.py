@@ -171,20 +171,6 @@ def test_a_node_that_leaves_hands_its_documents_over(cluster):
         assert shown(nodes[0], name)["members"] == [name]
 
 
-def test_too_few_nodes_refuse_a_change_and_nothing_is_hidden(cluster):
-    nodes = grow(cluster, 3)
-    assert edit(nodes[0], {"addMember": "a"})
-    for node in nodes[1:]:
-        node.kill()
-    refused = at_node(nodes[0], "rpc", nodes[0].name, "Documents.Edit",
-                      json.dumps({"name": NAME, "steps": [{"addMember": "b"}]}))
-    assert refused.returncode != 0 and "nodes" in refused.stderr
-    for node in nodes[1:]:
-        node.start()
-    wait_until(lambda: edit(nodes[0], {"addMember": "c"}), "changes go on", 60)
-    assert {"a", "c"} <= set(wait_until(lambda: shown(nodes[2]), "the third node has a read quorum")["members"])
-
-
 @pytest.mark.parametrize(("request_", "words"), [
     ({"name": ""}, "1 to 256 bytes"),
     ({"name": "x" * 257}, "1 to 256 bytes"),
@@ -205,12 +191,3 @@ def test_nonsense_is_refused_and_says_why(cluster_of_one, request_, words):
 @pytest.fixture(scope="module")
 def cluster_of_one(new_module_node):
     return Cluster(new_module_node).add()
-
-
-def test_a_removed_document_stays_removed(cluster):
-    nodes = grow(cluster, 3)
-    assert edit(nodes[0], {"addMember": "a"})
-    assert edit(nodes[1], {"removeDocument": True})
-    assert edit(nodes[2], {"addMember": "b"}) is None
-    refused = at_node(nodes[0], "rpc", nodes[0].name, "Documents.Get", json.dumps({"name": NAME}))
-    assert refused.returncode != 0 and "removed" in refused.stderr

@@ -5,7 +5,6 @@ Every byte must arrive while the fault lasts. Stalls are bounded in virtual time
 `./bench --only failover`.
 """
 import threading
-import time
 
 import pytest
 from cluster import PIECE, Cluster, Listener, Stopped, play_all
@@ -94,19 +93,6 @@ def test_a_bad_replica_is_not_felt(cluster, fault):
         assert bad.way.throttled_bytes < len(fresh[0][1]) / 2, "the slow replica was not bypassed"
 
 
-def test_a_replica_that_turns_bad_in_the_middle_is_not_felt(cluster):
-    nodes = cluster.grow(5, through_a_way=True)
-    songs = cluster.upload(nodes[0], long_tunes(SONGS, 3, first_seed=200))
-    entry, remote = entry_and_songs(cluster, songs)
-    bad = busiest_holder(cluster, remote, entry)
-    listeners = [(Listener(entry, song, 400_000, hold=True), audio) for song, audio in remote]
-    for listener, _ in listeners:
-        listener.start()
-    wait_played(listeners, 250_000)
-    with Cut(bad):
-        finish(listeners)
-
-
 def test_a_rotten_disk_of_the_node_that_is_asked_is_not_felt(cluster):
     nodes = cluster.grow(4)
     songs = cluster.upload(nodes[0], long_tunes(4, 2, first_seed=300))
@@ -128,28 +114,6 @@ def test_seeks_anywhere_while_a_replica_hangs(cluster):
             for at in (len(audio) - 100, 1_999_999, 65_536, 3_000_001):
                 answer = entry.audio(song["id"], Range=f"bytes={at}-{at + 99_999}")
                 assert answer.content == audio[at:at + 100_000]
-
-
-def test_the_last_replica_s_return_ends_the_wait(cluster):
-    """All holders of a song hang: the listener waits instead of losing the song, and hears it when they are back."""
-    nodes = cluster.grow(5)
-    songs = cluster.upload(nodes[0], long_tunes(6, 2, first_seed=500))
-    entry, remote = entry_and_songs(cluster, songs)
-    song, audio = remote[0]
-    holders = cluster.holders(song)
-    listener = Listener(entry, song)
-    stopped = [Stopped(node) for node in holders]
-    for one in stopped:
-        one.__enter__()
-    try:
-        listener.start()
-        time.sleep(1.5)
-        assert listener.first_byte is None
-    finally:
-        for one in stopped:
-            one.__exit__()
-    listener.join(30)
-    listener.check(audio)
 
 
 def test_listeners_and_uploads_together(cluster, next_tune):

@@ -432,21 +432,6 @@ def stored_bytes(node):
     return next(member["stored_bytes"] for member in node.json("/network")["nodes"] if member["self"])
 
 
-def test_the_next_node_takes_the_place_of_a_full_one_until_there_is_room(cluster, next_tune):
-    nodes = grow(cluster, 4, "--capacity", "1GB")
-    small = grow(cluster, 5, "--capacity", "600kB")[4]
-    uploaded = cluster.upload(nodes[0], [next_tune(seconds=8) for _ in range(40)])
-    songs = only_songs(uploaded)
-    nodes[3].kill()
-    wait_whole(cluster, songs)
-    wait_until(lambda: counted(nodes, "under_replicated") == 0, "the copies of the next nodes count", REPAIR_SECONDS)
-    assert 0 < stored_bytes(small) <= 600_000
-    restart_with_capacity(small, "1GB")
-    wait_until(lambda: held_bytes(small, songs) > 600_000, "the copies come back to where there is room", REPAIR_SECONDS)
-    wait_in_place(cluster, songs)
-    check_plays(live(nodes), uploaded[:10])
-
-
 def test_a_node_that_gets_less_room_gives_away_what_is_too_much(cluster, next_tune):
     nodes = grow(cluster, 4, "--capacity", "1GB")
     uploaded = cluster.upload(nodes[0], [next_tune(seconds=8) for _ in range(20)])

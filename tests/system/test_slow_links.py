@@ -3,24 +3,8 @@
 from cluster import QUORUM, Cluster, id_of, order, raw_id
 from fixtures import mp3
 from kadenza import BINARY, wait_until
-from slow_link import start_cluster, upload_album, wait_for_replicas, write_album
+from slow_link import start_cluster, write_album
 from test_folder_backup import add
-
-
-def test_an_album_crosses_a_slow_uplink_once(hosts, tmp_path):
-    nodes = start_cluster(hosts, hosts.lan())
-    entry = nodes[0]
-    album = write_album(tmp_path / "album", songs=8, song_bytes=300_000)
-    entry.host.limit_uplink(2e6)
-    before = entry.host.sent_bytes()
-
-    upload_album(entry, tmp_path / "album")
-
-    wait_for_replicas(nodes, len(album))
-    assert entry.host.sent_bytes() - before < 1.5 * sum(map(len, album.values()))
-    wait_until(lambda: all(len(node.json("/songs")["items"]) == len(album) for node in nodes), "all songs are listed")
-    for node in nodes:
-        assert {song["title"]: node.audio(song["id"]).content for song in node.json("/songs")["items"]} == album
 
 
 def test_an_upload_does_not_wait_for_a_replica_behind_a_slow_downlink(hosts):

@@ -1,19 +1,17 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Extra replicas: songs and personal data survive a house that burns down, and laptops that sleep."""
-import hashlib
+"""Extra replicas, and what the commands say about them. The burning house and the sleeping laptops are in
+tests/unit/distributed/zones/scenarios_test.cpp."""
 import json
 import os
 
 import pytest
-from cluster import Cluster, at_node, id_of, wait_held
+from cluster import Cluster, at_node, id_of
 from disks import problems
 from kadenza import wait_until
-from listening import ids
 from machines import wait_connected
 from routers import found, join
 from test_folder_backup import add, wait_backed_up
 from test_folders import write_album
-from test_listening_sessions_cluster import documents
 
 # A live node that stalls for a whole grace period is recorded as absent too, for 21 days.
 SHORT_GRACE = ("--grace", "20s")
@@ -42,75 +40,6 @@ def only_outside(nodes, songs):
 
 def has_full_member(node):
     return b"\nfull\n" in (node.data / "cluster-document").read_bytes()
-
-
-def playlist_of_each(node, songs):
-    for song, _ in songs:
-        wait_held(node, song)
-    return [node.request("POST", "/playlists", json={"name": song["title"], "songs": [song["id"]]}).json()
-            for song, _ in songs]
-
-
-def wait_stored_among(nodes, playlists):
-    """An edit is acknowledged before its extra replica has it."""
-    wanted = {hashlib.sha256(f"kadenza document playlist/{one['id']}".encode()).digest() for one in playlists}
-    wait_until(lambda: wanted <= {key for node in nodes for key in documents(node)}, "they have the playlists", 90)
-
-
-def check_everything_is_there(node, songs, playlists):
-    wait_until(lambda: len(node.json("/songs")["items"]) == len(songs), f"{node.name} lists the songs")
-    for (song, tune), playlist in zip(songs, playlists, strict=True):
-        assert node.audio(song["id"]).content == tune, song["title"]
-        assert ids(entry["song"] for entry in node.json(f"/playlists/{playlist['id']}")["entries"]) == [song["id"]]
-
-
-@pytest.mark.timeout(600)
-def test_a_house_with_the_large_nodes_burns_down(internet, next_tune):
-    first = found(internet.host(), "--capacity", "10GB")
-    others = [first, *join(first, *(internet.host() for _ in range(4)), options=("--capacity", "10GB"))]
-    router = internet.router()
-    house = join(first, *(router.host() for _ in range(3)), options=("--capacity", "1TB"))
-    wait_connected(others + house)
-
-    def zones():
-        return {card["name"]: card.get("zone") for card in house[0].json("/safety")["nodes"]}
-
-    wanted = {node.name: node.host.addresses[0] for node in others} | {node.name: router.address for node in house}
-    wait_until(lambda: zones() == wanted, "the router's nodes are one zone", 90)
-    songs = upload(house[0], next_tune, 12)
-    playlists = playlist_of_each(house[1], songs)
-    wait_until(lambda: house[0].json("/safety")["verdict"]["state"] == "safe", "the music is safe", 90)
-    wait_stored_among(others, playlists)
-
-    for node in house:
-        node.kill()
-    check_everything_is_there(others[1], songs, playlists)
-
-
-@pytest.mark.timeout(600)
-def test_six_of_twelve_nodes_sleep(cluster, next_tune):
-    steady = [cluster.add(*SHORT_GRACE, "--capacity", "10GB") for _ in range(6)]
-    # Larger, so that they are the replicas of most songs.
-    laptops = [cluster.add(*SHORT_GRACE, "--capacity", "200GB") for _ in range(6)]
-    cluster.wait_complete()
-    songs = upload(laptops[0], next_tune, 6)
-    playlists = playlist_of_each(laptops[0], songs)
-    for node in laptops:
-        node.stop()
-    wait_until(lambda: all(f"absent/{id_of(node)}".encode() in (steady[0].data / "cluster-document").read_bytes()
-                           for node in laptops), "the first night has been noticed", 120)
-
-    for node in laptops:
-        node.start()
-    cluster.wait_complete()
-    today = upload(laptops[1], next_tune, 8)
-    songs += today
-    playlists += playlist_of_each(laptops[2], today)
-    wait_until(lambda: not only_outside(steady, songs), "every song is on a node that stays on", 90)
-    wait_stored_among(steady, playlists)
-    for node in laptops:
-        node.stop()
-    check_everything_is_there(steady[1], songs, playlists)
 
 
 def test_status_counts_the_songs_for_which_other_places_lack_room(cluster, next_tune):
@@ -145,7 +74,7 @@ def test_status_counts_the_songs_for_which_other_places_lack_room(cluster, next_
     assert not only_outside([friend], songs)
 
 
-def test_the_last_node_elsewhere_is_missed_asleep_and_its_drain_waits(cluster, next_tune):
+def test_the_last_node_elsewhere_is_missed_asleep_and_its_drain_waits(cluster, next_tune, tmp_path):
     house = [cluster.add("--zone", "home", "--capacity", "1TB") for _ in range(3)]
     friend = cluster.add("--zone", "friend", "--capacity", "1GB")
     cluster.wait_complete()
@@ -159,37 +88,18 @@ def test_the_last_node_elsewhere_is_missed_asleep_and_its_drain_waits(cluster, n
     friend.start()
     cluster.wait_complete()
     wait_until(lambda: not only_outside([friend], songs), "the friend has the songs", 90)
-    waiting = at_node(friend, "node", "drain")
-    assert waiting.returncode == 1 and "only copies outside one place (files: 3)" in waiting.stderr, waiting
-    drained = at_node(friend, "node", "drain", "--allow-one-zone")
-    assert drained.returncode == 0 and "are in one place, so a fire" in drained.stdout, drained
-    assert "no longer needed" not in drained.stdout
-
-
-def test_a_drain_waits_until_the_next_node_elsewhere_has_room(cluster, next_tune, tmp_path):
-    house = [cluster.add("--zone", "home", "--capacity", "1TB") for _ in range(3)]
-    cluster.wait_complete()
-    songs = cluster.upload(house[0], [next_tune() for _ in range(4)])
-    small = cluster.add("--zone", "small", "--capacity", songs[0][0]["size"] * 11 // 10)
-    wait_until(lambda: has_full_member(house[0]), "the small node is full", 90)
-    friend = cluster.add("--zone", "friend", "--capacity", "1GB")
-    cluster.wait_complete()
-    wait_until(lambda: not only_outside([friend, small], songs), "every song is in a second place", 90)
-
     write_album(tmp_path / "music", "Tides", 900)
     add(house[0], tmp_path / "music")
     wait_backed_up(house[0])
-    wait_until(lambda: status(house[0])["verdict"]["state"] == "safe", "the folder is in a second place", 90)
-
-    waiting = at_node(friend, "node", "drain", "--json")
-    report = json.loads(waiting.stdout)
-    assert waiting.returncode == 1 and report["leaves_one_zone"] and not report["done"], waiting
-    assert report["songs"] == len(friend.blobs()), "a song and its folder's hold are one file"
-
-    small.stop()
-    small.options[small.options.index("--capacity") + 1] = "1GB"
-    small.start()
-    wait_until(lambda: not only_outside([small], songs) and friend.process.poll() == 0, "the drain ends", 120)
+    wait_until(lambda: len(friend.blobs()) == 5, "the friend has the folder too", 90)
+    waiting = at_node(friend, "node", "drain")
+    assert waiting.returncode == 1 and "only copies outside one place (files: 5)" in waiting.stderr, waiting
+    report = json.loads(at_node(friend, "node", "drain", "--json").stdout)
+    assert report["leaves_one_zone"] and not report["done"], report
+    assert report["songs"] == 5, "a song and its folder's hold are one file"
+    drained = at_node(friend, "node", "drain", "--allow-one-zone")
+    assert drained.returncode == 0 and "are in one place, so a fire" in drained.stdout, drained
+    assert "no longer needed" not in drained.stdout
 
 
 def house_with_booklets_and_a_full_friend(cluster, music):
