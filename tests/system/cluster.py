@@ -63,6 +63,11 @@ class Cluster:
                 print(f"{[(other.name, id_of(other), other.rpc) for other in nodes]}\n{node.name} knows", node.json("/network"))
                 raise
 
+    def settle(self):
+        """Settles the running nodes, none of which may be Stopped. Twice, because one node's work can give another more."""
+        for node in 2 * [node for node in self.nodes if node.process and node.process.poll() is None]:
+            node.settle()
+
     def upgrade(self):
         """All nodes at once."""
         for node in self.nodes:

@@ -17,12 +17,12 @@ import nspawn
 from disks import Disk
 from fixtures import formats, mp3  # noqa: E402
 from hosts import Hosts, why_unavailable  # noqa: E402
-from kadenza import BINARY, REPOSITORY, WEAK_PASSWORDS, Node  # noqa: E402
+from kadenza import BINARY, REPOSITORY, TIMEOUT_SCALE, WEAK_PASSWORDS, Node  # noqa: E402
 from retention.world import World  # noqa: E402
 from routers import Internet  # noqa: E402
 
 urllib3.disable_warnings()
-os.environ.update(WEAK_PASSWORDS)
+os.environ.update(WEAK_PASSWORDS | {TIMEOUT_SCALE: "3"})
 
 JOURNEYS = {line for line in (REPOSITORY / "tests/journeys.txt").read_text().splitlines() if line.startswith("test_")}
 RELEASES = [commit[:7] for commit in (REPOSITORY / "tests/system/released/commits").read_text().split()]
@@ -121,6 +121,13 @@ def end(nodes):
             (node.home / "data" / "ballast").unlink()
     complaints = [node.complaint() for node in nodes]
     assert not any(complaints), "\n".join(complaints)
+
+
+@pytest.fixture(autouse=True)
+def timeout_scale(request, monkeypatch):
+    """Applies to the processes that the test starts. Nodes that it shares with other tests have started before."""
+    if request.node.get_closest_marker("real_timeouts"):
+        monkeypatch.setenv(TIMEOUT_SCALE, "1")
 
 
 @pytest.fixture

@@ -20,6 +20,9 @@ BINARY = Path(os.environ.get("KADENZA_BIN", REPOSITORY / "build/release/bin/kade
 MEMORY_FACTOR = 4 if BINARY.exists() and b"__asan_init" in BINARY.read_bytes() else 1
 # Argon2 at its lowest cost. conftest.py sets this for the tests; benchmarks and recorded releases keep the real cost.
 WEAK_PASSWORDS = {"KADENZA_TEST_WEAK_PASSWORD_HASHES": "this-node-has-no-real-users"}
+# Multiplies the short timeouts after which a node counts as slow or failed; honoured only with WEAK_PASSWORDS.
+TIMEOUT_SCALE = "KADENZA_TEST_TIMEOUT_SCALE"
+CONTROL_SECONDS = 180
 START_SECONDS = 30
 STOP_SECONDS = 30
 LONGEST_PAUSE = 0.25  # seconds between two questions
@@ -39,6 +42,30 @@ def wait_until(condition, what, seconds=60):
             raise TimeoutError(f"not within {seconds} s: {what}")
         time.sleep(pause)
         pause = min(pause * 1.4, LONGEST_PAUSE)
+
+
+def switches():
+    """What conftest.py has set for the test, for the environment of its nodes and commands. Benchmarks have none."""
+    return {name: os.environ[name] for name in (*WEAK_PASSWORDS, TIMEOUT_SCALE) if name in os.environ}
+
+
+class Refused(Exception):
+    """A node has answered with an error."""
+
+
+def control(node, method, /, **params):
+    """What a command on the node's host sends, without the cost of a process."""
+    with contextlib.ExitStack() as stack:
+        data = os.open(node.data, os.O_PATH)
+        stack.callback(os.close, data)
+        connection = stack.enter_context(socket.socket(socket.AF_UNIX))
+        connection.settimeout(CONTROL_SECONDS)
+        connection.connect(f"/proc/self/fd/{data}/control.sock")
+        connection.sendall(json.dumps({"version": 1, "method": method, "params": params}).encode() + b"\n")
+        reply = json.loads(stack.enter_context(connection.makefile("rb")).readline())
+    if "error" in reply:
+        raise Refused(f"{method}: {reply['error']['detail']}")
+    return reply["result"]
 
 
 def of_existing(read, paths):
@@ -112,8 +139,8 @@ class Node:
 
     def environment(self, **more):
         kept = {name: value for name, value in os.environ.items()
-                if (name in WEAK_PASSWORDS or not name.startswith("KADENZA_"))
-                and name not in ("LANGUAGE", "LC_MESSAGES", "LC_ALL", "LANG")}
+                if not name.startswith("KADENZA_") and name not in ("LANGUAGE", "LC_MESSAGES", "LC_ALL", "LANG")}
+        kept |= switches()
         return kept | {"HOME": str(self.home), "XDG_CONFIG_HOME": str(self.config), "LC_ALL": "C.UTF-8",
                        "XDG_DATA_HOME": str(self.home / "share"), "XDG_STATE_HOME": str(self.home / "state"),
                        "XDG_CACHE_HOME": str(self.home / "cache")} | more
@@ -144,6 +171,18 @@ class Node:
         with contextlib.suppress(requests.ConnectionError, requests.Timeout):
             return requests.get(f"{self.url}/readyz", timeout=5, verify=False).status_code == 200
         return False
+
+    def settle(self):
+        """Waits until the node has done the background work that is due now."""
+        answer = {}
+
+        def is_settled():
+            answer.update(control(self, "settle"))
+            return answer["settled"]
+
+        with contextlib.suppress(TimeoutError):
+            wait_until(is_settled, "the node settles")
+        assert answer.get("settled"), f"the node at {self.url} stays busy: {answer.get('busy')}"
 
     def kill(self):
         """The end without warning: SIGKILL to the node; what it had started must end by itself."""

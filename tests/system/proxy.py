@@ -5,7 +5,7 @@ import socket
 import subprocess
 
 import requests
-from kadenza import BINARY, free_port, wait_until
+from kadenza import BINARY, free_port, switches, wait_until
 
 
 class Proxy:
@@ -17,7 +17,7 @@ class Proxy:
         self.process = subprocess.Popen(
             [BINARY, "proxy", "--listen", f"127.0.0.1:{self.port}", "--server", ",".join(servers), *options],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=open(self.log_file, "wb"), text=True,
-            env={"HOME": str(home), "PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8"})
+            env={"HOME": str(home), "PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8", **switches()})
         assert f"http://127.0.0.1:{self.port}" in self.process.stdout.readline(), self.log()
         self.url = f"http://127.0.0.1:{self.port}"
 

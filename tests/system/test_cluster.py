@@ -47,14 +47,13 @@ def test_an_album_uploaded_through_one_node_is_found_on_and_played_from_all(clus
     nodes = cluster.grow(5)
     uploaded = nodes[2].cli("upload", album)
     assert uploaded.returncode == 0, uploaded.stdout + uploaded.stderr
+    cluster.settle()
     files = titles(album)
     assert len(files) >= 6
     by_hash = {base32(hashlib.sha256(path.read_bytes()).digest()): path for path in files}
     for node in nodes:
         for path, title in files.items():
-            def found(node=node, title=title):
-                return [song for song in node.search(title)["songs"] if song["title"] == title]
-            (song, *_) = wait_until(found, f"{node.name} finds {title!r}", 20)
+            (song, *_) = [song for song in node.search(title)["songs"] if song["title"] == title]
             assert by_hash[song["audio_hash"]] == path
             answer = node.audio(song["id"])
             assert answer.status_code == 200 and answer.content == path.read_bytes(), f"{title!r} from {node.name}"
@@ -128,12 +127,11 @@ def test_concurrent_uploads_of_one_song_with_different_audio_have_one_answer(clu
             assert said["song"] == song
             assert said["same_audio"] is (answer is answers[winner])
         check_everywhere(nodes, song, tunes[winner])
-    # The rows of what a node does not hold follow a moment after the song can be had.
-    for node in nodes:
-        wait_until(lambda: node.json("/totals")["songs"] >= 8, f"{node.name} has all rows")  # noqa: B023
+    cluster.settle()
     assert [node.json("/totals")["songs"] for node in nodes] == [8] * 5
 
 
+@pytest.mark.real_timeouts
 def test_an_upload_over_a_slow_line_keeps_its_song_until_it_is_stored(cluster, next_tune):
     """Whoever uploads other audio of it meanwhile is told, instead of taking its place."""
     entry = cluster.add("--replicas", "2", "--write-quorum", "2", through_a_way=True)
@@ -261,6 +259,7 @@ def test_one_node_full_others_take_its_place(cluster, next_tune, small_disk):
     full.finds(kept[-1][0], kept[-1][0]["title"])
 
 
+@pytest.mark.real_timeouts
 def test_a_hung_node_holds_neither_uploads_nor_listeners_up(cluster, next_tune):
     nodes = cluster.grow(4)
     kept = cluster.upload(nodes[0], [next_tune(seconds=60) for _ in range(4)])

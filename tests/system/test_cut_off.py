@@ -111,6 +111,7 @@ def test_a_lone_node_that_was_off_does_not_answer_not_found(cluster, next_tune):
     assert app.raw("getStarred2").status_code == 503
 
 
+@pytest.mark.real_timeouts
 def test_a_command_that_cannot_be_retried_avoids_a_node_that_is_cut_off(cluster, next_tune, tmp_path):
     home, *others = cluster.grow(3, through_a_way=True)
     [song] = upload(cluster, next_tune, "A")
@@ -129,6 +130,7 @@ def test_a_command_that_cannot_be_retried_avoids_a_node_that_is_cut_off(cluster,
         assert [playlist["name"] for playlist in ana.at(others[0]).items("/playlists")] == ["Mix"]
 
 
+@pytest.mark.real_timeouts
 def test_the_proxy_leaves_its_only_given_node_when_that_is_cut_off(cluster, next_tune, tmp_path):
     home, *others = cluster.grow(3, through_a_way=True)
     [song] = upload(cluster, next_tune, "A")

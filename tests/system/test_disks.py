@@ -109,6 +109,7 @@ def test_a_read_only_disk_plays_and_refuses_uploads(new_node, new_disk, next_tun
     node.stored(next_tune())
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.timeout(180)
 def test_a_hung_disk_delays_one_upload_and_no_search(new_node, new_disk, next_tune):
     disk = new_disk(freezable=True)

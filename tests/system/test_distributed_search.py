@@ -55,6 +55,7 @@ def finds_exactly(nodes, words, songs):
                    f"{node.name} finds {len(songs)} songs for {words!r}")
 
 
+@pytest.mark.real_timeouts
 def test_two_nodes_with_half_an_index_each(new_node, next_tune):
     cluster = Cluster(new_node)
     first = cluster.add(*PARTIAL, "--replicas", "1", "--write-quorum", "1")

@@ -94,7 +94,7 @@ def test_an_erasure_right_after_an_overwrite_leaves_the_song_in_the_trash(world)
     ana.disk.write("Tides/1.mp3", mp3.tune(9, title="Memo", artist="Ana"))
     result = control(ana, "folder.erase", folder=ana.disk.id, path_base32=base32(b"Tides/1.mp3"))
     assert "folder_erase_older_version" in [one["message_id"] for one in result["still_held"]], result
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     assert tides["Tides/1.mp3"] in world.restored(bob, "trash", "restore", "--folder", ana.disk.id).values()
 
 

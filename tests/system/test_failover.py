@@ -58,6 +58,7 @@ def finish(listeners):
         listener.check(audio)
 
 
+@pytest.mark.real_timeouts
 def test_fifty_listeners_do_not_notice_that_two_nodes_are_killed(cluster):
     nodes = cluster.grow(5)
     songs = cluster.upload(nodes[0], long_tunes(SONGS, 3, first_seed=1))
@@ -76,6 +77,7 @@ def test_fifty_listeners_do_not_notice_that_two_nodes_are_killed(cluster):
     play_all(entry, songs)
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.parametrize("fault", [Stopped, Cut, Slow, Rotten])
 def test_a_bad_replica_is_not_felt(cluster, fault):
     nodes = cluster.grow(5, through_a_way=True)
@@ -104,6 +106,7 @@ def test_a_rotten_disk_of_the_node_that_is_asked_is_not_felt(cluster):
         play_all(rotten, songs)
 
 
+@pytest.mark.real_timeouts
 def test_seeks_anywhere_while_a_replica_hangs(cluster):
     nodes = cluster.grow(5)
     songs = cluster.upload(nodes[0], long_tunes(6, 4, first_seed=400))

@@ -71,6 +71,7 @@ def wait_for_agreement(workload, ordered):
     assert not problems, "\n".join(problems)
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.timeout(900)
 @pytest.mark.filterwarnings("ignore:Unverified HTTPS")
 @pytest.mark.parametrize("seed, rounds", [

@@ -89,5 +89,5 @@ def test_a_friends_playlist_at_the_same_path_is_another_playlist(world, music, t
     write_album(music, "His", 30, 1)
     write_playlist(music / "Mix.m3u", "His 1")
     folder(friend, "add", music)
-    world.settle(mine)
+    world.wait_same_catalogue(mine)
     assert playlists(mine) == [["His 1"], ["One 1", "One 2", "Two 1"]]

@@ -69,7 +69,7 @@ def test_a_node_that_may_have_missed_a_takeover_keeps_the_songs_of_a_node_that_l
     world.common_options = []
     cleo, bob, ana = world.join(), world.join(), world.join()
     back_up(ana, album("Tides", 0))
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     world.stop(ana)
     command(cleo, "cluster", "remove", ana.name, "--yes")
     world.stop(bob)
@@ -127,7 +127,7 @@ def test_deleted_files_and_originals_leave_the_trash_after_a_friend_forgot_the_f
     (ana.disk.root / "Tides/1.mp3").unlink()
     scan(ana, {"Tides/2.mp3": album("Other", 10)["Other/1.mp3"]})
     command(bob, "folder", "remove", ana.disk.id, "--forget")
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     world.stop(ana)
     world.start(ana)
     wait_for_none(lambda: trash(bob), "the files are held again")
@@ -142,7 +142,7 @@ def test_a_dead_disks_backup_leaves_the_trash_after_a_friend_forgot_the_folder(w
     ana.disk.die()
     assert ana.disk.scan()
     command(bob, "folder", "remove", ana.disk.id, "--forget")
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     assert ana.cli_json("trash", "empty", "--yes")["files"] == 0
     world.pass_days(1)
     wait_for_none(lambda: trash(bob), "the files are held again")
@@ -155,11 +155,11 @@ def test_a_friends_forget_does_not_give_up_the_last_backup_of_a_retagged_file(wo
     back_up(ana, tides := album("Tides", 0))
     control(ana, "uplink", paused=True)
     scan(ana, album("Tides", 0, genre="Folk"))
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     ana.disk.die()
     assert ana.disk.scan()
     command(bob, "folder", "remove", ana.disk.id, "--forget")
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     assert ana.cli_json("trash", "empty", "--yes")["files"] == 0
     assert set(hashes(tides)) <= set(bob.blobs())
 
@@ -168,17 +168,17 @@ def test_a_friends_forget_does_not_give_up_the_last_backup_of_a_retagged_file(wo
 def test_a_friend_who_forgets_a_replaced_nodes_folder_cannot_delete_it(world, forgotten):
     bob, ana = world.join(), world.join()
     back_up(ana, files := album("Tides", 0) | {"Tides/booklet.pdf": b"booklet"})
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     ana.disk.die()
     if forgotten == "before":
         world.stop(ana)
         command(bob, "folder", "remove", ana.disk.id, "--forget")
     world.replace_data(ana, as_successor=True)
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     if forgotten == "after":
         command(bob, "folder", "remove", ana.disk.id, "--forget")
-    world.settle(bob)
-    world.settle(ana)
+    world.wait_same_catalogue(bob)
+    world.wait_same_catalogue(ana)
     for node in (bob, ana):
         assert node.cli_json("trash", "empty", "--dry-run")["preview"]["albums"] == []
         emptied = node.cli_json("trash", "empty", "--yes")
@@ -192,7 +192,7 @@ def test_the_deleted_files_of_a_friend_who_has_left_can_be_emptied_too(world):
     back_up(ana, album("Tides", 0))
     (ana.disk.root / "Tides/1.mp3").unlink()
     scan(ana, {})
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     world.stop(ana)
     command(bob, "cluster", "remove", ana.name, "--yes")
     command(bob, "folder", "remove", ana.disk.id, "--forget", "--songs", "--yes")
@@ -229,7 +229,7 @@ def test_a_folder_that_was_pruned_whole_plays_when_it_is_added_again(world):
     ana.cli_json("trash", "empty", "--yes")
     command(ana, "folder", "add", ana.disk.root)
     wait_backed_up(ana)
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     assert {bob.audio(song["id"]).content for song in items(bob, "/songs")} == set(tides.values())
 
 
@@ -238,7 +238,7 @@ def test_a_first_scan_says_how_to_bring_back_a_song_that_a_friend_pruned(world):
     back_up(ana, tides := album("Tides", 0))
     command(ana, "folder", "remove", ana.disk.root)
     command(ana, "folder", "prune", ana.disk.id, "--all", "--yes")
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     shutil.copytree(ana.disk.root, bob.disk.root, dirs_exist_ok=True)
     assert "kadenza upload --restore" in said(bob, "folder", "add", bob.disk.root)
     bob.cli_json("upload", "--restore", bob.disk.root / "Tides")
@@ -267,7 +267,7 @@ def test_a_machine_that_replaces_one_whose_folder_was_forgotten_is_told_how_to_r
     wait_for_none(lambda: advice not in (text := said(ana, "folder", "restore", "--at", then)) and text, "it advises")
     assert world.restored(ana, "folder", "restore", ana.disk.id, "--at", then) == files
     assert f"trash restore --folder {ana.disk.id} --to" in said(ana, "folder", "restore", "--at", then)
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     assert world.restored(ana, "trash", "restore", "--folder", ana.disk.id) == files
 
 
@@ -280,6 +280,6 @@ def test_a_forgotten_folder_returns_from_the_trash_with_its_last_versions(world)
         os.utime(ana.disk.root / path, (1e9, 1e9))
     back_up(ana, {})
     command(ana, "folder", "remove", ana.disk.id, "--forget")
-    world.settle(bob)
+    world.wait_same_catalogue(bob)
     restored = world.restored(bob, "trash", "restore", "--folder", ana.disk.id)
     assert len(restored) == 2 * len(good) and restored.items() >= good.items()

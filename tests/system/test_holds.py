@@ -74,7 +74,7 @@ def remove_a_song(world, node):
     files = album("Unwanted", 90, tracks=1)
     upload(node, files)
     call(node, "DELETE", f"/songs/{collection.songs(node)['Unwanted 1']['id']}")
-    world.settle(node)
+    world.wait_same_catalogue(node)
     return hashes(files)[0]
 
 
@@ -120,7 +120,7 @@ def test_a_friends_retag_leaves_my_file_restorable(world, first):
     shared, retagged = album("Tides", 10), album("Tides", 10, genre="Folk")
     for node in (mine, theirs) if first == "mine" else (theirs, mine):
         back_up(node, shared)
-        world.settle(node)
+        world.wait_same_catalogue(node)
     back_up(theirs, retagged)
     wait_equal(lambda: [song["genres"] for song in items(mine, "/songs")], [["Folk"]] * 3, "the retag arrives")
     back_up(mine, {})
@@ -137,7 +137,7 @@ def test_a_takeover_does_not_leave_the_old_audio_to_a_hold_that_is_about_to_expi
     original, retagged = album("Tides", 10, tracks=1), album("Tides", 10, tracks=1, genre="Folk")
     back_up(mine, original)
     back_up(mine, {path: mp3.tune(50, title="Other", artist="Ben") for path in original})
-    world.settle(mine)
+    world.wait_same_catalogue(mine)
     world.pass_days(29)
     back_up(theirs, retagged)
     wait_until(lambda: hashes(retagged) in played(mine), "the friend's file takes the song over")
@@ -270,7 +270,7 @@ def test_an_overwritten_upload_returns_with_its_song_while_its_only_replica_is_o
     world.start(ben)
     world.connect()
     back_up(ana, {})
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     assert [entry["cause"] for entry in trash(ben) if not entry.get("folder")] == []
     wait_equal(lambda: alternates(ben), hashes(uploaded), "the upload is an alternate")
 
@@ -281,12 +281,12 @@ def test_erasing_a_file_without_a_backup_spares_the_friends_upload_that_it_overw
     account(ben, "add", "ben", "--role", "uploader", password=PASSWORD)
     token = log_in(ben, "ben", PASSWORD).json()["token"]
     wait_until(lambda: as_user(ben, token, "POST", "/songs", data=uploaded["Tides/1.mp3"]).ok, "Ben uploads")
-    world.settle(ben)
+    world.wait_same_catalogue(ben)
     upload_and_read_in_place(world, ana, uploaded)
     back_up(ana, {})
     world.fill([ben])
     scan(ana, album("Tides", 10, tracks=1))
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     command(ana, "folder", "erase", ana.disk.root / "Tides/1.mp3", "--yes")
     assert len(items(ana, "/songs")) == 1
     world.make_space()

@@ -22,6 +22,7 @@ def subsonic_path(node, song):
     return "/rest/stream.view?" + urlencode(new_app(node, "ana").parameters(id=song["id"]))
 
 
+@pytest.mark.real_timeouts
 def test_slow_uplinks_add_up(hosts):
     club = Club(hosts, 4)
     song, audio, replicas, (listener,) = club.add_song(seconds=24)  # a stall is a small part of it
@@ -39,6 +40,7 @@ def test_slow_uplinks_add_up(hosts):
     assert all(source["replica"] and source["bytes"] > len(audio) / 8 for source in sources.values())
 
 
+@pytest.mark.real_timeouts
 def test_listeners_feed_each_other(hosts):
     club = Club(hosts, 7)
     song, audio, replicas, listeners = club.add_song(seconds=10)
@@ -54,6 +56,7 @@ def test_listeners_feed_each_other(hosts):
     assert set(club.cluster.holders(song)) == set(replicas)
 
 
+@pytest.mark.real_timeouts
 def test_a_play_names_the_nodes_that_are_asleep(hosts):
     club = Club(hosts, 4)
     song, _, replicas, (listener,) = club.add_song(seconds=2)

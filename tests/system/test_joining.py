@@ -173,7 +173,7 @@ def test_a_song_that_only_a_sleeping_member_stores_survives_the_join(world):
     scan(sleeper, flacs)
     laptop = world.join("--no-replicas")
     control(sleeper, "issuer.add", node=laptop.name)
-    world.settle(laptop)
+    world.wait_same_catalogue(laptop)
     world.stop(sleeper)
     give_token(friend, laptop)
     world.nodes.append(friend)
@@ -193,7 +193,7 @@ def test_a_removal_of_an_earlier_release_hides_nothing_in_the_cluster(world, pre
     friend.binary = BINARY
     start_as_member(world, friend)
     wait_playing(world, [same, flacs])
-    world.settle(home)
+    world.wait_same_catalogue(home)
     world.pass_days(33)
     wait_equal(world.stored, set(hashes(same | flacs)), "only the removed file expires")
     wait_playing(world, [same, flacs])
@@ -214,7 +214,7 @@ def test_two_libraries_without_holds_merge_after_their_upgrade(world, pre_holds_
     friend.binary = BINARY
     start_as_member(world, friend)
     wait_playing(world, [hers, his, both, flacs])
-    world.settle(home)
+    world.wait_same_catalogue(home)
     ben.check(home, [ben])
     world.pass_days(33)
     wait_playing(world, [hers, his, both, flacs])
@@ -250,7 +250,7 @@ def test_an_interrupted_join_is_repeated_and_namesakes_keep_their_own_songs(worl
     assert "Check that a member is running" in refusal(friend)
     world.start(home)
     start_as_member(world, friend)
-    world.settle(home)
+    world.wait_same_catalogue(home)
 
     for node, ana in anas.items():
         there = ana.at(home)

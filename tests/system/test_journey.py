@@ -10,7 +10,7 @@ import subprocess
 import mutagen
 import pytest
 from fixtures import formats
-from kadenza import BINARY, REPOSITORY, wait_until
+from kadenza import BINARY, REPOSITORY, switches, wait_until
 from machines import PASSWORD, operate, root_of, token_of, wait_connected
 from reverse_proxies import EXAMPLES, MANUAL, nginx
 
@@ -47,7 +47,7 @@ class Laptop:
         self.host, self.server = host, None
         self.ca = host.home / "ca.pem"
         self.ca.write_text(authorities)
-        self.environment = {"HOME": str(host.home), "PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8"}
+        self.environment = {"HOME": str(host.home), "PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8", **switches()}
 
     def command(self, *arguments):
         return [*self.host.prefix(), BINARY, *map(str, arguments), "--server", self.server, "--ca", self.ca]

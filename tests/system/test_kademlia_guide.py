@@ -7,7 +7,7 @@ import subprocess
 import pytest
 from cluster import base32, raw_id
 from fixtures import mp3
-from kadenza import BINARY, REPOSITORY, wait_until
+from kadenza import BINARY, REPOSITORY, switches, wait_until
 
 GUIDE = (REPOSITORY / "docs/guides/kademlia.md").read_text()
 START, EXPORT, NETWORK, UPLOAD, SEARCH, LOOKUP, LISTEN, KILL, LOOKUP_AGAIN, SHOW = (
@@ -32,7 +32,8 @@ class Terminal:
         for word, value in self.words.items():
             line = re.sub(rf"(?<![A-Z_]){re.escape(word)}(?![A-Z_])", str(value), line)
         environment = {"PATH": f"{self.home}:/usr/bin:/bin", "HOME": str(self.home), "LC_ALL": "C.UTF-8", "LINE": line,
-                       "KADENZA_BIN": str(BINARY.resolve()), "ASAN_OPTIONS": "detect_stack_use_after_return=0"}
+                       "KADENZA_BIN": str(BINARY.resolve()), "ASAN_OPTIONS": "detect_stack_use_after_return=0",
+                       **switches()}
         with open(self.home / output, "wb") as file:
             return subprocess.Popen([*self.host.prefix(), "bash", "-ec", 'cd "$0"; eval "$LINE"', REPOSITORY],
                                     env=environment, stdin=subprocess.DEVNULL, stdout=file, stderr=file)

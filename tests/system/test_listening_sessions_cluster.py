@@ -146,6 +146,7 @@ def answered_polls(node):
     return sum(int(line.split()[-1]) for line in lines if "_requests_total" in line and "/me/events" in line)
 
 
+@pytest.mark.real_timeouts
 def test_the_proxy_gives_a_poll_to_one_node_and_moves_it_when_that_freezes(cluster, tmp_path):
     nodes = cluster.grow(3)
     ana = Player.of_new_user(nodes[0], "ana")

@@ -14,6 +14,7 @@ from machines import (ADD_ACCOUNT, PASSWORD, SERVE_IPV6, check_shared, first_nod
 from nemesis import partitioned
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.timeout(600)
 def test_the_guides_cluster_shares_a_real_album(hosts, album):
     lan = hosts.lan()

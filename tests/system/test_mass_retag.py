@@ -280,10 +280,10 @@ def test_waiting_songs_take_little_memory(world):
                 for path, content in album(f"Album {number}", number * tracks, 0.2, tracks=tracks, **tags).items()}
 
     def kilobytes_after_restart(capacity=None):
-        world.settle(ben)
+        world.wait_same_catalogue(ben)
         restart(world, ben, capacity)
         for _ in range(10):
-            world.settle(ben)
+            world.wait_same_catalogue(ben)
         return int(re.search(r"RssAnon:\s*(\d+)", Path(f"/proc/{ben.process.pid}/status").read_text())[1])
 
     ana, ben = world.join(), world.join()
@@ -298,10 +298,10 @@ def test_waiting_songs_take_little_memory(world):
 def test_a_laptop_that_has_missed_a_retag_reports_no_lost_songs(world):
     ana, _, laptop = world.join(), world.join(), world.join("--no-replicas")
     back_up(ana, album("Tides", 0, tracks=40))
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     world.stop(laptop)
     back_up(ana, album("Tides", 0, tracks=40, genre="Folk"))
-    world.settle(ana)
+    world.wait_same_catalogue(ana)
     laptop.launch()
 
     def count_lost():

@@ -88,6 +88,7 @@ def person(cluster, tmp_path):
     return made
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.parametrize("fault", [Killed, Stopped])
 def test_a_download_goes_on_at_the_byte_when_its_node_dies(person, long_song, fault):
     song, audio = long_song

@@ -177,6 +177,7 @@ def test_killed_nodes_are_noticed_and_lookups_go_on(network):
                    f"{node.url} knows who is gone")
 
 
+@pytest.mark.real_timeouts
 def test_the_first_node_finds_the_others_after_an_early_death(network):
     """Nobody told it of others when it began: it has to know them itself."""
     first, *others = network.grow(4)
@@ -191,6 +192,7 @@ def test_the_first_node_finds_the_others_after_an_early_death(network):
     wait_until(lambda: len(contacts(first, "live")) == len(others), "it knows all others")
 
 
+@pytest.mark.real_timeouts
 def test_a_silent_node_does_not_hold_lookups_up(network):
     nodes = network.grow(NODES)
     silent, alive = nodes[-1], nodes[:-1]

@@ -58,6 +58,7 @@ def without_offload(*hosts):
     return hosts
 
 
+@pytest.mark.real_timeouts
 def test_a_path_that_drops_large_packets(internet, next_tune):
     here, there = without_offload(internet.host(), internet.host())
     for host in (here, there):
@@ -68,6 +69,7 @@ def test_a_path_that_drops_large_packets(internet, next_tune):
     check_shared(nodes, next_tune)
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.timeout(600)
 def test_doctor_names_an_mtu_black_hole(internet, next_tune):
     here, there = without_offload(internet.host(), internet.host())

@@ -97,6 +97,7 @@ def test_a_node_that_is_upgraded_while_the_other_is_off_goes_on(world, pre_holds
     assert folder(home, "add", home.disk.root)["scan"]["added"] == 1
 
 
+@pytest.mark.real_timeouts
 def test_a_song_of_a_sleeping_node_names_it(cluster, next_tune):
     home = cluster.add("--replicas", "1", "--write-quorum", "1")
     laptop = cluster.grow(2)[1]
@@ -128,6 +129,7 @@ def test_a_node_that_restarts_alone_does_not_deny_a_song_that_it_missed(cluster,
         assert (problem["message_id"], problem["message_args"]) == ("song_node_offline", [friend.name])
 
 
+@pytest.mark.real_timeouts
 def test_the_rest_of_a_partly_cached_song_names_the_sleeping_node(cluster, next_tune):
     home = cluster.add()
     song = home.stored(next_tune(seconds=200))
@@ -139,6 +141,7 @@ def test_the_rest_of_a_partly_cached_song_names_the_sleeping_node(cluster, next_
         assert problem["message_args"] == [home.name]
 
 
+@pytest.mark.real_timeouts
 def test_a_node_that_has_just_woken_gives_no_false_answer(cluster, next_tune):
     home, laptop = cluster.grow(2, through_a_way=True)
     ana = User.create(home, "ana")
@@ -160,6 +163,7 @@ def test_a_node_that_has_just_woken_gives_no_false_answer(cluster, next_tune):
     assert found["partial"] or len(found["songs"]) == len(songs)
 
 
+@pytest.mark.real_timeouts
 def test_a_new_node_is_ready_only_with_the_catalogue(cluster, next_tune):
     home = cluster.add(through_a_way=True)
     songs = [home.stored(next_tune(seconds=0.2, album=f"Album {number}")) for number in range(30)]
@@ -216,6 +220,7 @@ def test_a_backup_restored_while_the_friend_is_off_doubles_nothing(cluster, tmp_
     assert len(home.json("/me/plays")["items"]) == 1
 
 
+@pytest.mark.real_timeouts
 def test_a_long_playlist_opens_over_a_slow_link(cluster, next_tune):
     home = cluster.add(through_a_way=True)
     song = home.stored(next_tune())

@@ -70,6 +70,7 @@ class Killed:
         self.node.start()
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.parametrize("fault", [Killed, Stopped])
 def test_a_song_plays_on_when_its_node_dies(cluster, new_proxy, long_song, fault):
     song, audio = long_song

@@ -348,6 +348,7 @@ def test_nodes_join_one_by_one_and_leave_with_drain(cluster, next_tune, first, j
             newcomer = grow(cluster, count)[-1]
             wait_until(lambda: held_bytes(newcomer, songs) > 0, "the new node has its share", 60)  # noqa: B023
             wait_in_place(cluster, songs)
+            cluster.settle()  # a copy is counted after its file appears
             moved, minimum = counted(nodes, "bytes_copied") - before, held_bytes(newcomer, songs)
             print(f"join of node {count}: {moved} bytes moved, {moved / minimum:.2f} of the minimum")
             assert minimum <= moved <= 1.3 * minimum

@@ -70,6 +70,7 @@ def test_double_nat_and_blocked_udp(internet, next_tune):
     assert {contact["id"] for contact in nearest} == {id_of(public), id_of(nodes[1])}
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.timeout(600)
 def test_a_song_keeps_playing_when_its_relay_dies(internet):
     first = found(internet.host(), "--replicas", 1)
@@ -84,6 +85,7 @@ def test_a_song_keeps_playing_when_its_relay_dies(internet):
     assert [seen_by(listener, holder)["relay"]] == list(relays)
 
 
+@pytest.mark.real_timeouts
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("fault", [
     lambda holders, listeners: holders.change_address(),

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import requests
 from fixtures import mp3
-from kadenza import BINARY, REPOSITORY, WEAK_PASSWORDS, is_free, own_ports, wait_until
+from kadenza import BINARY, REPOSITORY, is_free, own_ports, switches, wait_until
 
 
 @pytest.fixture
@@ -26,7 +26,7 @@ def run(tmp_path):
             started.append(subprocess.Popen(
                 [*prefix, script, "--data", tmp_path / "data", *options], stdin=subprocess.DEVNULL, stdout=said,
                 stderr=subprocess.STDOUT, env={"PATH": "/usr/bin:/bin", "HOME": str(tmp_path), "KADENZA_BIN": str(BINARY.resolve()),
-                                               "ASAN_OPTIONS": "detect_stack_use_after_return=0", **WEAK_PASSWORDS}))
+                                               "ASAN_OPTIONS": "detect_stack_use_after_return=0", **switches()}))
         return started[-1]
 
     yield start
@@ -116,7 +116,8 @@ def inside(process, tmp_path, command):
     """Starts a shell command in the network namespace of an isolated ./run."""
     enter = ["nsenter", f"--target={process.pid}", "--net"]
     return subprocess.Popen([*enter, "bash", "-c", command], stdout=subprocess.PIPE,
-                            env={"PATH": "/usr/bin:/bin", "HOME": str(tmp_path), "KADENZA_SERVER": "http://127.0.0.1:4747"})
+                            env={"PATH": "/usr/bin:/bin", "HOME": str(tmp_path), "KADENZA_SERVER": "http://127.0.0.1:4747",
+                                 **switches()})
 
 
 def test_the_printed_commands_listen_through_the_killed_node_and_work_without_it(run, tmp_path, hosts):
@@ -139,7 +140,7 @@ def test_the_printed_commands_listen_through_the_killed_node_and_work_without_it
     cache.write_text(re.sub(r'(4747","round_trip_us":)\d+', r"\g<1>400000", cache.read_text()))  # node1 is not the quickest
 
     def listens_through_node1():
-        """The command also asks node2 if node1 has not answered within 150 ms. Nothing is killed then."""
+        """The command also asks node2 if node1 is slow to answer. Nothing is killed then."""
         with inside(process, tmp_path, "exec env " + listen.replace(" ID ", f" {song} ")) as playing:
             heard = playing.stdout.read(100_000)
             peers = [line.split()[4] for line in output("ss -Htnp").splitlines() if f"pid={playing.pid}," in line]

@@ -80,7 +80,8 @@ def test_uploaders_that_vanish_leave_nothing(new_node, next_tune):
     node = new_node()
     node.stored(next_tune())
     tune = next_tune(seconds=60)
-    files_before = wait_until(lambda: stored_files(node), "files")
+    node.settle()
+    files_before = stored_files(node)
     descriptors = open_files(node)
     for stop_at in range(0, len(tune), len(tune) // 12):
         for end in (reset, socket.socket.close):

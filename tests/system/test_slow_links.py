@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Uploads and backups over slow links. Long transfers and outages are unit tests in virtual time."""
+import pytest
 from cluster import QUORUM, Cluster, id_of, order, raw_id
 from fixtures import mp3
 from kadenza import BINARY, wait_until
@@ -7,6 +8,7 @@ from slow_link import start_cluster, write_album
 from test_folder_backup import add
 
 
+@pytest.mark.real_timeouts
 def test_an_upload_does_not_wait_for_a_replica_behind_a_slow_downlink(hosts):
     lan = hosts.lan()
     cluster = Cluster(None)
@@ -23,6 +25,7 @@ def test_an_upload_does_not_wait_for_a_replica_behind_a_slow_downlink(hosts):
     wait_until(lambda: slow.holds(song), "the slow replica gets its copy")
 
 
+@pytest.mark.real_timeouts
 def test_a_library_folder_crosses_its_uplink_once(hosts, tmp_path):
     nodes = start_cluster(hosts, hosts.lan(), (BINARY,) * 5)
     home = nodes[0]

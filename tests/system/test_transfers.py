@@ -145,6 +145,8 @@ def test_retags_travel_as_deltas_and_every_version_comes_back(pair, tmp_path):
 def test_a_replaced_upload_travels_as_a_delta_or_whole_if_the_old_copy_is_corrupt(pair, tmp_path):
     (ben, ana), path = pair, noisy_song(tmp_path / "Music" / "one.flac", 8)
     song = ana.stored(path.read_bytes())
+    for node in pair:
+        node.settle()
     with traffic(pair, 0):
         ana.cli_json("song", "replace", song["id"], collection.retag(path, genre="Drone"))
         wait_stored(ben, path.parent)

@@ -65,7 +65,7 @@ class Run:
             self.model.expire_without_proof()
 
     def look(self, node):
-        self.world.settle(node)
+        self.world.wait_same_catalogue(node)
         if self.world.is_whole:
             self.model.synchronized()
         songs = listing(node)

@@ -15,32 +15,13 @@ from pathlib import Path
 
 from cluster import Cluster, Partition, base32, id_of, live_contacts, usable_members
 from hosts import faketime
-from kadenza import BINARY, size_of, wait_until
+from kadenza import BINARY, Refused, control, size_of, wait_until
 
 HOLDS_LEVEL = 8
 DAY_MS = 86_400_000
 QUIET_SECONDS = 0.3
 TIMEOUT = 180
 SHORT_GRACE = ["--grace", "5s"]  # lets absences outlast it, and makes repair frequent
-
-
-class Refused(Exception):
-    """A node has answered with an error."""
-
-
-def control(node, method, /, **params):
-    """What a command on the node's host sends, without the cost of a process."""
-    with contextlib.ExitStack() as stack:
-        data = os.open(node.data, os.O_PATH)
-        stack.callback(os.close, data)
-        connection = stack.enter_context(socket.socket(socket.AF_UNIX))
-        connection.settimeout(TIMEOUT)
-        connection.connect(f"/proc/self/fd/{data}/control.sock")
-        connection.sendall(json.dumps({"version": 1, "method": method, "params": params}).encode() + b"\n")
-        reply = json.loads(stack.enter_context(connection.makefile("rb")).readline())
-    if "error" in reply:
-        raise Refused(f"{method}: {reply['error']['detail']}")
-    return reply["result"]
 
 
 def command(node, *arguments):
@@ -391,7 +372,7 @@ class World(Cluster):
             return True
         return all(control(node, "members")["feature_level"] >= HOLDS_LEVEL for node in self.running)
 
-    def settle(self, node):
+    def wait_same_catalogue(self, node):
         """Waits until the node's group has one catalogue that has stopped changing."""
         def differing():
             before = catalogue_digests(node)
