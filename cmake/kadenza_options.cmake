@@ -93,6 +93,9 @@ if(KADENZA_SANITIZE)
   endif()
 endif()
 
+# conda-forge's GCC is configured for glibc 2.17, where timed waits follow the wall clock and stall when that is set back.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+
 # Frames of coroutines come from malloc: Asio's own store has no room for those over 1 KB and drops another for each, and
 # AddressSanitizer would not see that one is used after its end.
 add_compile_definitions(
