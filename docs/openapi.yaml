@@ -1962,7 +1962,7 @@ components:
             properties:
               id: { $ref: "#/components/schemas/Id" }
               name: { type: string }
-              status: { enum: [online, offline, outdated] }
+              status: { enum: [online, offline] }
               disk: { enum: [working, full, read_only, missing, not_responding] }
               free_bytes: { type: integer, description: "For songs: without the reserve, and within its capacity." }
               songs: { type: integer, description: Absent if the node was not counted. }

@@ -14,6 +14,7 @@
 #include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
+#include "core/test_node.hpp"
 #include "distributed/cluster/account_entries.hpp"
 #include "distributed/cluster/document_book.hpp"
 #include "distributed/domain/records.hpp"
@@ -50,6 +51,8 @@ constexpr std::chrono::seconds kAddressCheckInterval{5};
 constexpr std::chrono::seconds kOwnRecordTimeout{2};
 constexpr std::chrono::milliseconds kOwnRecordPoll{20};
 constexpr std::chrono::seconds kCopyBackOffMax{30};
+constexpr std::chrono::seconds kExchangeTimeout{2};
+constexpr std::chrono::seconds kOutdatedCheckInterval{10};
 constexpr std::size_t kSeedsMax = 20;
 
 rpc::tls::Credentials credentials(const identity::NodeIdentity& own) {
@@ -137,13 +140,16 @@ bool Cluster::founder() const {
 }
 
 void Cluster::build_transport() {
-  peers_ = std::make_unique<rpc::PeerConnections>(options_.io, *options_.clock, identity_);
+  peers_ = std::make_unique<rpc::PeerConnections>(
+      options_.io, *options_.clock, identity_,
+      rpc::PeerTimes{.answer = core::scaled_timeout(rpc::PeerTimes().answer)});
   rpc::RpcServer::Options server{.listen = {tcp_endpoint(options_.kademlia->local())}};
   server.on_preamble = [this](rpc::Preamble preamble, rpc::Socket socket) {
     connectivity_->on_preamble(preamble, std::move(socket));
   };
   // A member that has just restarted may ask this node to fetch an upload from it at once.
   server.on_member = [this](const core::NodeId& id) { peers_->reset_back_off(id); };
+  server.ask_version = std::bind_front(&Cluster::ask_version, this);
   server_ =
       std::make_unique<rpc::RpcServer>(options_.io, *options_.clock, identity_, handlers_, std::move(server));
   using distributed::connectivity::Connectivity;
@@ -190,7 +196,10 @@ Result<void> Cluster::build() {
   use_account_keys(options_.standing.keys.account);
   KADENZA_TRY(identity_,
               rpc::tls::TlsIdentity::create(*options_.standing.key, credentials(options_.standing.identity),
-                                            member_check()));
+                                            member_check(), options_.version));
+  options_.kademlia->set_ignored([identity = identity_](const core::NodeId& id) {
+    return identity->versions().admission(id) == rpc::Admission::kRefused;
+  });
   identity_->require_level(document_->view()->feature_level);
   identity_->set_listing([this](const core::NodeId& id) {
     using Listing = rpc::tls::TlsIdentity::Listing;
@@ -206,10 +215,11 @@ Result<void> Cluster::build() {
                                       .random = random_,
                                       .blocking = options_.blocking,
                                       .contacts = [this] { return known_contacts(); },
+                                      .patience = core::scaled_timeout(kExchangeTimeout),
                                       .instance = random_.next(),
                                       .location = addresses().front() + " (" + options_.data.string() + ")"});
   ledger_ = std::make_unique<cluster::DocumentLedger>(*document_, *exchange_);
-  status_ = std::make_unique<operations::ClusterStatus>(*document_, *exchange_);
+  status_ = std::make_unique<operations::ClusterStatus>(*document_, *exchange_, identity_->versions());
   membership_ = std::make_unique<enrolment::DocumentMembership>(*document_, options_.blocking,
                                                                 [this] { return exchange_->spread(); });
   const enrolment::FindContact find = [this](core::NodeId id, core::Deadline deadline) {
@@ -332,6 +342,7 @@ Result<void> Cluster::start() {
   loops_.spawn([this] { return exchange_->run(); });
   loops_.spawn([this] { return join_dialer_->run(); });
   loops_.spawn([this] { return copy_web_authority(); });
+  loops_.spawn([this] { return watch_outdated_members(); });
   return {};
 }
 
@@ -402,10 +413,7 @@ Task<void> Cluster::keep_up() {
 }
 
 Task<void> Cluster::look_after_membership() {
-  if (identity_->revoked() && document_->is_member(self_)) {
-    auto removal = cluster::remove_member(self_);
-    co_await write(std::move(removal));
-  }
+  if (identity_->revoked() && document_->is_member(self_)) co_await write(cluster::remove_member(self_));
   if (document_->is_removed(self_)) co_return;
   const auto view = document_->view();
   const core::WallTime now = options_.clock->wall_now();
@@ -417,7 +425,7 @@ Task<void> Cluster::look_after_membership() {
   auto registered = co_await enrolment_->register_self();
   if (!registered) core::log::warn("this node is not listed as a member: {}", registered.error().detail);
   const auto promoted = co_await enrolment_->promote();
-  // Older releases must know the new authority before this node shows a certificate from it.
+  // The others should know the new authority before this node certifies a joiner with it.
   if (promoted && *promoted) (void)co_await exchange_->unreached();
   auto refreshed = co_await enrolment_->refresh();
   if (refreshed && !promoted) refreshed = std::unexpected(promoted.error());
@@ -443,8 +451,7 @@ Task<void> Cluster::update_feature_level() {
   const auto view = document_->view();
   if (const auto supported = level_of_joined_members(*view, options_.clock->wall_now());
       supported > view->feature_level) {
-    auto raise = cluster::raise_feature_level(supported);
-    co_await write(std::move(raise));
+    co_await write(cluster::raise_feature_level(supported));
   }
   const core::FeatureLevel level = document_->view()->feature_level;
   if (level != identity_->required_level()) core::log::info("the cluster is now at feature level {}", level);
@@ -457,12 +464,10 @@ Task<void> Cluster::publish_web_authority() {
   const auto view = document_->view();
   const auto own = std::ranges::find(view->members, self_, &cluster::Member::id);
   if (!fingerprint || own == view->members.end() || own->web_authority == fingerprint) co_return;
-  auto publish = cluster::put_web_authority(self_, *fingerprint);
-  co_await write(std::move(publish));
+  co_await write(cluster::put_web_authority(self_, *fingerprint));
 }
 
 Task<Result<identity::Certificate>> Cluster::rotate_web_authority() {
-  KADENZA_CO_TRY_VOID(document_->view()->require_level(core::kExtensibleFormats));
   const auto members = membership_->members();
   if (const auto* owner = enrolment::web_authority_owner(members); owner != nullptr && owner->id != self_) {
     co_return fail(Errc::kConflict,
@@ -516,6 +521,25 @@ Task<Result<void>> Cluster::check_removal(enrolment::Member member) {
 std::optional<kademlia::Endpoint> Cluster::dialled_endpoint(const core::NodeId& member) const {
   const auto published = connectivity_->contact(member);
   return published && published->endpoint.usable() ? std::optional(published->endpoint) : std::nullopt;
+}
+
+Task<void> Cluster::ask_version(core::NodeId id, core::Deadline deadline) {
+  const auto contact = co_await find_contact(id, deadline);
+  if (contact) (void)co_await peers_->call(*contact, rpc::kDescribePath, {}, deadline);
+}
+
+/// A node that is upgraded to 0.9.0 does not announce that in its handshakes.
+Task<void> Cluster::watch_outdated_members() {
+  while (true) {
+    const auto outdated = identity_->versions().refused();
+    co_await timers_.sleep_until(options_.clock->now() + kOutdatedCheckInterval);
+    for (const auto& [id, version] : outdated) {
+      if (document_->is_removed(id)) continue;
+      co_await ask_version(id, options_.clock->now() + kOutdatedCheckInterval);
+      if (identity_->versions().admission(id) == rpc::Admission::kAccepted)
+        options_.kademlia->link_restored(id);
+    }
+  }
 }
 
 Task<void> Cluster::look_after_keys() {

@@ -59,6 +59,7 @@ class Cluster final : public operations::ClusterAccess {
     std::shared_ptr<distributed::rpc::KademliaDriver> kademlia;  ///< its port is the server's, too
     distributed::control::ControlServer* control = nullptr;      ///< gets the commands about the cluster
     std::vector<std::string> web_domains;                        ///< as WebIssuer::Options::domains
+    std::string version;                                         ///< of the program
   };
 
   /// Reads the document. Blocking. Serves nothing yet: others may add to handlers() first.
@@ -75,12 +76,11 @@ class Cluster final : public operations::ClusterAccess {
     return account_keys_;
   }
   services::accounts::InvitationLedger& ledger() noexcept { return *ledger_; }
-  operations::ClusterStatus& status() noexcept { return *status_; }
+  operations::ClusterStatus& status() noexcept override { return *status_; }
   const std::string& name() const noexcept override { return options_.standing.identity.name; }
   /// Who certifies nodes to browsers.
   std::vector<distributed::enrolment::WebSource> web_sources();
-  /// As WebIssuer::rotate(); kConflict while a member could not serve the new chain, or on an issuer that
-  /// copies its authority from another.
+  /// As WebIssuer::rotate(); kConflict on an issuer that copies its authority from another.
   core::Task<core::Result<distributed::identity::Certificate>> rotate_web_authority();
   /// This node began the cluster.
   bool founder() const;
@@ -130,6 +130,8 @@ class Cluster final : public operations::ClusterAccess {
   core::Task<void> keep_up();
   core::Task<void> look_after_membership();
   core::Task<void> look_after_keys();
+  core::Task<void> ask_version(core::NodeId id, core::Deadline deadline);
+  core::Task<void> watch_outdated_members();
   core::Task<void> copy_web_authority();
   distributed::enrolment::WebIssuers web_issuers();
   core::Task<core::Result<void>> check_removal(distributed::enrolment::Member member);

@@ -66,8 +66,10 @@ CatchUpFile open_catch_up_file(const std::filesystem::path& data, const cluster:
                                const core::NodeId& self) {
   CatchUpFile file(data, fmt::format("{} {}", view.state.cluster.text(), self.text()));
   const auto own = std::ranges::find(view.members, self, &cluster::Member::id);
+  constexpr core::FeatureLevel kFirstLevelWithThatFile = 8;
   // If that fails, the node waits for a neighbour as a new one does.
-  if (own != view.members.end() && !own->record.http_urls.empty() && own->record.feature_level < core::kHolds)
+  if (own != view.members.end() && !own->record.http_urls.empty() &&
+      own->record.feature_level < kFirstLevelWithThatFile)
     (void)file.adopt_upgraded();
   return file;
 }
@@ -262,8 +264,6 @@ void Music::Parts::open_search() {
       .grace = options.grace,
       .settings = [this] { return member->settings(); },
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
-      .is_enabled =
-          [&document] { return document.view()->require_level(core::kDistributedSearch).has_value(); },
       .name_of =
           [&document](const core::NodeId& id) {
             const auto listed = document.view();

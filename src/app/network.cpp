@@ -13,6 +13,7 @@
 
 #include "core/await_tuple.hpp"
 #include "core/log.hpp"
+#include "core/test_node.hpp"
 #include "distributed/enrolment/enrolment.hpp"
 
 namespace kadenza::app {
@@ -103,6 +104,9 @@ Result<std::unique_ptr<NodeNetwork>> NodeNetwork::start(Options options) {
   }
   driver.capacity_class =
       options.network.no_replicas ? 0 : distributed::kademlia::capacity_class(options.capacity);
+  for (auto* timeout : {&driver.config.soft_timeout_min, &driver.config.hard_timeout_max,
+                        &driver.config.hard_timeout_stranger})
+    *timeout = core::scaled_timeout(*timeout);
   const bool expects_others = knows_others || !driver.seeds.empty() || !options.seeds.empty();
 
   distributed::kademlia::Contact self{options.id, {}, driver.capacity_class};

@@ -29,7 +29,6 @@
 #include "app/personal_data.hpp"
 #include "core/background.hpp"
 #include "core/clock.hpp"
-#include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
 #include "core/plausible_time.hpp"
@@ -61,6 +60,7 @@
 #include "operations/metadata.hpp"
 #include "operations/problems/monitor.hpp"
 #include "operations/scrobbling.hpp"
+#include "operations/settle.hpp"
 #include "operations/storage/ballast.hpp"
 #include "operations/storage/data_folder.hpp"
 #include "services/accounts/local_accounts.hpp"
@@ -194,6 +194,7 @@ struct Node::Parts {
   Result<void> open_folders(const interface::ServeOptions& options);
   Result<void> open_https(const interface::ServeOptions& options);
   Result<void> start_control(const interface::ServeOptions& options);
+  std::vector<operations::WorkQueue> queues();
   Result<void> start_http(const interface::ServeOptions& options);
   core::Task<void> await_documents();
   core::Task<void> ready_when_joined();
@@ -221,7 +222,7 @@ struct Node::Parts {
   std::vector<Loop> http_loops;
   distributed::control::ControlServer control;
 
-  std::atomic<bool> cluster_open = false, folders_held = false;  ///< for the threads of `library`
+  std::atomic<bool> folders_held = false;  ///< for the threads of `library`
   std::unique_ptr<services::library::LocalLibrary> library;
   std::unique_ptr<services::accounts::LocalAccounts> own_accounts;  ///< none: the cluster's
   std::unique_ptr<NodeNetwork> network;                             ///< none: --standalone
@@ -284,11 +285,6 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.clock = &clock;
   library_options.clustered = options.network.has_value();
   if (options.network) library_options.search_budget = options.search_index;
-  library_options.check_level =
-      [this, clustered = library_options.clustered](core::FeatureLevel level) -> Result<void> {
-    if (level == core::kHolds && clustered && !cluster_open) return core::fail(core::Errc::kUnavailable);
-    return cluster ? cluster->document().view()->require_level(level) : Result<void>();
-  };
   library_options.are_folders_held = [this] { return folders_held.load(); };
   if (options.network) {
     library_options.purge = [this](std::string folder, std::vector<core::Digest> files) {
@@ -362,8 +358,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                       .clock = &clock,
                                       .kademlia = network->kademlia(),
                                       .control = &control,
-                                      .web_domains = std::move(domains)}));
-  cluster_open = true;
+                                      .web_domains = std::move(domains),
+                                      .version = KADENZA_VERSION}));
   const auto agreed = cluster->document().view();
   auto expected = choice;
   // The founder's configuration file may still have the numbers from before `kadenza cluster replication`.
@@ -463,12 +459,9 @@ void Node::Parts::open_recommender() {
 }
 
 void Node::Parts::open_personal_data(const interface::ServeOptions& options) {
-  const auto feature_level = [this] {
-    return cluster ? cluster->document().view()->feature_level : core::kFeatureLevel;
-  };
   personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
                                                  music ? music->library() : *library, accounts(), clock,
-                                                 feature_level, io.get_executor(), blocking.get_executor());
+                                                 io.get_executor(), blocking.get_executor());
   open_recommender();
   metadata = std::make_unique<operations::Metadata>(operations::Metadata::Parts{
       options.metadata, music ? music->library() : *library, personal_data->store(), library->media(),
@@ -608,6 +601,8 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
                                         .io = io.get_executor(),
                                         .blocking = blocking.get_executor()});
   problems->add_commands(control);
+  control.add("settle",
+              [this](const boost::json::object&) { return operations::settle(queues(), clock, timers); });
   const auto known_urls = [this] {
     auto known = listening ? public_urls : std::vector<std::string>();
     const std::string outside = cluster_domain ? cluster_domain->best_url() : "";
@@ -630,6 +625,15 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
   if (cluster) account_parts.unreached = [this] { return cluster->status().unreached(); };
   distributed::control::add_account_commands(control, std::move(account_parts));
   return control.start(options.data);
+}
+
+std::vector<operations::WorkQueue> Node::Parts::queues() {
+  std::vector<operations::WorkQueue> all{
+      {"scans", [this]() -> core::Task<bool> { co_return !co_await folders->is_scanning(); }}};
+  if (music) all.append_range(operations::cluster_queues(music->member(), cluster->exchange()));
+  all.push_back({"search", [this] { return library->is_indexed(); }});
+  all.push_back({"analysis", [this] { return library->analyser().is_idle(); }});
+  return all;
 }
 
 services::accounts::PasswordAccounts& Node::Parts::accounts() {
@@ -681,12 +685,9 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                                         .cache_folder = options.data / "transcodes",
                                                         .cache_bytes = options.transcode_cache,
                                                         .slots = options.transcodes});
-  const auto check_level = [this] {
-    return cluster ? cluster->document().view()->require_level(core::kImportedHistory) : Result<void>();
-  };
   scrobbling = std::make_unique<operations::Scrobbling>(operations::Scrobbling::Parts{
       personal_data->listeners(), everything, accounts().book(), clock, io.get_executor(),
-      blocking.get_executor(), options.data, check_level, options.public_url ? options.public_url->url : ""});
+      blocking.get_executor(), options.data, options.public_url ? options.public_url->url : ""});
   dependencies.scrobbling = &scrobbling->scrobbler();
   dependencies.metadata = &metadata->lookups();
   dependencies.sessions = &personal_data->sessions();

@@ -24,8 +24,7 @@ class PersonalData {
  public:
   PersonalData(distributed::documents::Documents* replicated, services::documents::DocumentStore& local,
                core::MusicLibrary& library, const core::Accounts& accounts, const core::Clock& clock,
-               std::function<core::FeatureLevel()> feature_level, const boost::asio::any_io_executor& io,
-               boost::asio::any_io_executor blocking)
+               const boost::asio::any_io_executor& io, boost::asio::any_io_executor blocking)
       : store_(open_store(replicated, local, clock)),
         hub_(io, clock, timers_),
         announcing_(*store_, hub_),
@@ -33,7 +32,7 @@ class PersonalData {
                    [&accounts](std::string_view user) { return accounts.principal_of(user); }}),
         listeners_({announcing_, library, clock, random_,
                     [&accounts](std::string_view user) { return accounts.principal_of(user); },
-                    std::move(feature_level), std::move(blocking)}) {}
+                    std::move(blocking)}) {}
 
   services::listeners::StoredListeners& listeners() { return listeners_; }
   services::listeners::Store& store() { return *store_; }

@@ -67,11 +67,7 @@ struct HeldFileSet {
 };
 
 struct NodeHealth {
-  enum class Status : std::uint8_t {
-    kOnline,
-    kOffline,
-    kOutdated,  ///< its release cannot list its songs
-  };
+  enum class Status : std::uint8_t { kOnline, kOffline };
 
   NodeId id;
   std::string name;

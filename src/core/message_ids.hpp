@@ -24,7 +24,6 @@ inline constexpr MessageId kLibraryFolderOffline{"library_folder_offline"};
 inline constexpr MessageId kRemovedNodeCannotRejoin{"removed_node_cannot_rejoin"};
 inline constexpr MessageId kServerCertificateUntrusted{"server_certificate_untrusted"};
 inline constexpr MessageId kSmartPlaylistReferenceUnknown{"smart_playlist_reference_unknown"};
-inline constexpr MessageId kSmartPlaylistsNeedUpgrade{"smart_playlists_need_upgrade"};
 inline constexpr MessageId kSongNodeOffline{"song_node_offline"};
 inline constexpr MessageId kStorageFolderLocked{"storage_folder_locked"};
 inline constexpr MessageId kStoredChunkCorrupt{"stored_chunk_corrupt"};

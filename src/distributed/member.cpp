@@ -12,6 +12,7 @@
 #include "core/blocking.hpp"
 #include "core/date_added.hpp"
 #include "core/log.hpp"
+#include "core/test_node.hpp"
 #include "distributed/replication/lost_winners.hpp"
 
 namespace kadenza::distributed {
@@ -22,7 +23,7 @@ using core::Task;
 /// How often the members are looked for while nobody asks: so soon a new one is used and a dead one passed
 /// by.
 constexpr auto kAcquaintance = std::chrono::seconds(1);
-constexpr auto kLookupTimeout = std::chrono::seconds(2);
+const auto kLookupTimeout = core::scaled_timeout(std::chrono::seconds(2));
 
 placement::Directory::Options places(const Member::Parts& parts) {
   placement::Directory::Options options;

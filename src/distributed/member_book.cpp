@@ -6,13 +6,14 @@
 
 #include <boost/asio/use_awaitable.hpp>
 
+#include "core/test_node.hpp"
 #include "distributed/peers/node_methods.hpp"
 #include "distributed/repair/lanes.hpp"
 
 namespace kadenza::distributed {
 namespace {
 
-constexpr auto kAnswerTimeout = std::chrono::seconds(2);
+const auto kAnswerTimeout = core::scaled_timeout(std::chrono::seconds(2));
 constexpr auto kSurveyTimeout = std::chrono::seconds(30);
 /// Between two refreshes: this, or a second for each member that is asked.
 constexpr auto kRefreshIntervalMin = std::chrono::seconds(5);

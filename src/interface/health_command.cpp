@@ -19,7 +19,6 @@ namespace {
 const char* node_condition(const boost::json::value& node) {
   const std::string status = text_of(node, "status");
   if (status == "offline") return tr("Offline");
-  if (status == "outdated") return tr("Needs an upgrade");
   return online_node_condition(text_of(node, "disk"));
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/backoff.hpp"
+#include "core/test_node.hpp"
 
 namespace kadenza::middleware {
 namespace {
@@ -95,12 +96,13 @@ std::optional<core::Duration> Rounds::next(core::Duration elapsed,
 core::Duration hedge_after(std::optional<core::Duration> round_trip, std::size_t asked) {
   constexpr int kUsualTimes = 4;
   const core::Duration usual = round_trip.value_or(core::Duration::zero());
-  return core::Backoff{std::clamp(usual * kUsualTimes, kHedgeLeast, kHedgeMost), kHedgeMost}.doubled(asked -
-                                                                                                     1);
+  const core::Duration most = core::scaled_timeout(kHedgeMost);
+  const core::Duration first = std::clamp(usual * kUsualTimes, core::scaled_timeout(kHedgeLeast), most);
+  return core::Backoff{first, most}.doubled(asked - 1);
 }
 
 core::Duration stall_limit(unsigned fruitless) {
-  return core::Backoff{kStall, kStallMost}.doubled(fruitless);
+  return core::Backoff{core::scaled_timeout(kStall), kStallMost}.doubled(fruitless);
 }
 
 core::Duration probe_after(core::Duration limit, unsigned replies) {

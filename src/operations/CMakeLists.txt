@@ -18,7 +18,7 @@ kadenza_library(kadenza_operations COLD
     joining/reverse_join.cpp joining/successor.cpp
     problems/apprise.cpp problems/kinds.cpp problems/monitor.cpp problems/notification.cpp problems/notifier.cpp
     problems/problem_list.cpp problems/safety_report.cpp
-    metadata.cpp scrobbling.cpp
+    metadata.cpp scrobbling.cpp settle.cpp
     storage/ballast.cpp storage/data_folder.cpp storage/folder_access.cpp storage/json_file.cpp
     zones/own_marks.cpp zones/zone_findings.cpp
   LINK

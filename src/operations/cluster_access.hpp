@@ -15,6 +15,8 @@
 
 namespace kadenza::operations {
 
+class ClusterStatus;
+
 /// The parts of a running member that the doctor, the domain and a join use. The composition root implements
 /// it and owns the parts, which outlive their users. Thread-safe, except that handlers and commands are added
 /// before the node starts to serve.
@@ -26,6 +28,7 @@ class ClusterAccess {
   virtual distributed::peers::Peers& peers() = 0;
   virtual distributed::cluster::ClusterDocument& document() = 0;
   virtual distributed::cluster::ClusterExchange& exchange() = 0;
+  virtual ClusterStatus& status() = 0;
   virtual distributed::control::ControlServer& control() = 0;
   virtual distributed::connectivity::Connectivity& connectivity() = 0;
   virtual std::shared_ptr<const services::accounts::AccountKeys> account_keys() const = 0;

@@ -101,6 +101,12 @@ core::Task<bool> SharedCatalogue::announce(core::Song song, core::Deadline deadl
   });
 }
 
+core::Task<bool> SharedCatalogue::reconcile(kademlia::Contact with) {
+  const auto done = co_await core::await_on(
+      strand_, [this, with] { return reconciler_.reconcile(with, Reconciler::Direction::kBoth); });
+  co_return done.has_value();
+}
+
 core::Task<Result<void>> SharedCatalogue::fetch(kademlia::Contact from, std::vector<core::SongId> ids,
                                                 core::Deadline deadline) {
   for (std::span rest(ids); !rest.empty();) {

@@ -68,6 +68,8 @@ class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
   /// Merges another node's rows of these songs into this node's, ahead of gossip.
   core::Task<core::Result<void>> fetch(kademlia::Contact from, std::vector<core::SongId> ids,
                                        core::Deadline deadline);
+  /// Makes the two catalogues equal now. False if that fails.
+  core::Task<bool> reconcile(kademlia::Contact with);
   const CatchUpState& catch_up() const noexcept { return parts_.catch_up; }
 
   const CatalogueCounters& counters() noexcept { return intake_.counters(); }

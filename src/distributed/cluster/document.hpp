@@ -15,6 +15,7 @@
 #include "core/accounts.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/feature_level.hpp"
 #include "core/ids.hpp"
 #include "distributed/cluster/login_names.hpp"
 #include "distributed/cluster/settings.hpp"

@@ -5,11 +5,11 @@
 
 #include <fmt/format.h>
 
-#include "core/features.hpp"
-
 namespace kadenza::distributed::cluster {
 
-std::vector<Warning> member_warnings(const View& view, const core::NodeId& self, const PeerMonitor& monitor) {
+std::vector<Warning> member_warnings(const View& view, const core::NodeId& self, const PeerMonitor& monitor,
+                                     const std::map<core::NodeId, std::string>& outdated,
+                                     std::string_view oldest_version) {
   std::vector<Warning> warnings;
   if (view.removed.contains(self)) {
     warnings.push_back(
@@ -42,20 +42,17 @@ std::vector<Warning> member_warnings(const View& view, const core::NodeId& self,
                          "of them. A new node needs an empty folder and its own join token.",
                          name, found.location, found.twin));
     }
-    if (member.pending()) {
+    if (const auto old = outdated.find(member.id); old != outdated.end()) {
+      warn("old_release",
+           core::message("member_release_outdated",
+                         "{} runs Kadenza {}, and this node needs {} or later. Upgrade {}: it keeps its "
+                         "data, and returns by itself.",
+                         name, old->second, oldest_version, name));
+    } else if (member.pending()) {
       warn("pending_join", core::message("member_join_incomplete",
                                          "{} has not finished joining and does not count towards the write "
                                          "quorum. Start it, or remove it with “kadenza cluster remove”.",
                                          name));
-    } else if (view.feature_level < core::kFeatureLevel &&
-               member.record.feature_level < core::kFeatureLevel) {
-      static_assert(core::kFeatureLevel == core::kHolds, "the text describes members below that level");
-      warn("old_release",
-           core::message("member_release_outdated",
-                         "{} runs an older release. Upgrade or remove it to enable the newer features. Until "
-                         "then nothing in the trash expires, and that node backs up neither songs above its "
-                         "--upload-limit nor file lists with paths of over 256 bytes.",
-                         name));
     }
   }
   return warnings;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,7 +22,10 @@ struct Warning {
   core::Message detail;  ///< the cause and the remedy
 };
 
-/// A removed node gets only the warning about itself.
-std::vector<Warning> member_warnings(const View& view, const core::NodeId& self, const PeerMonitor& monitor);
+/// A removed node gets only the warning about itself. `outdated`: the nodes that are refused, with their
+/// versions.
+std::vector<Warning> member_warnings(const View& view, const core::NodeId& self, const PeerMonitor& monitor,
+                                     const std::map<core::NodeId, std::string>& outdated,
+                                     std::string_view oldest_version);
 
 }  // namespace kadenza::distributed::cluster

@@ -10,6 +10,7 @@
 #include "core/await_on.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/spawn.hpp"
+#include "core/test_node.hpp"
 #include "distributed/documents/document.hpp"
 #include "distributed/documents/large_states.hpp"
 #include "distributed/documents/methods.hpp"
@@ -28,7 +29,7 @@ using core::Result;
 using placement::Candidate;
 
 /// Until another node is asked in the place of one that does not answer.
-constexpr auto kPatience = std::chrono::seconds(2);
+const auto kPatience = core::scaled_timeout(std::chrono::seconds(2));
 /// The same for a node that seems offline, when the request can do without it.
 constexpr auto kSilentTimeout = std::chrono::milliseconds(500);
 constexpr std::size_t kSlowLinkBytesPerSecond = 64 << 10;

@@ -12,6 +12,7 @@
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
+#include "core/test_node.hpp"
 #include "distributed/placement/partition.hpp"
 #include "distributed/replication/methods.hpp"
 #include "distributed/replication/replica_writer.hpp"
@@ -30,7 +31,7 @@ using placement::Candidate;
 using services::library::OnConflict;
 using services::library::wins_over;
 
-constexpr auto kProbeTimeout = std::chrono::seconds(2);
+const auto kProbeTimeout = core::scaled_timeout(std::chrono::seconds(2));
 constexpr auto kQuorumCheckInterval = std::chrono::seconds(30);
 /// The record of the largest file takes 17 s at 0.5 Mbit/s.
 constexpr auto kWinnerTimeout = std::chrono::seconds(60);

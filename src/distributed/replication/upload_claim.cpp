@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/test_node.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/placement/partition.hpp"
 #include "distributed/replication/methods.hpp"
@@ -19,7 +20,7 @@ using core::Errc;
 using core::Result;
 using placement::Candidate;
 
-constexpr auto kClaimTimeout = std::chrono::seconds(2);
+const auto kClaimTimeout = core::scaled_timeout(std::chrono::seconds(2));
 /// Between two checks whether another upload of the same song has ended.
 constexpr auto kClaimPause = std::chrono::milliseconds(50);
 

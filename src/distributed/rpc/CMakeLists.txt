@@ -9,7 +9,7 @@ kadenza_library(kadenza_distributed_http2
 
 kadenza_library(kadenza_distributed_rpc
   SOURCES channel.cpp client_connection.cpp connection_race.cpp fair_places.cpp join_call.cpp json_call.cpp kademlia_driver.cpp
-    kademlia_driver_tunnel.cpp peer.cpp peer_connections.cpp
+    kademlia_driver_tunnel.cpp peer.cpp peer_connections.cpp peer_versions.cpp
     preamble.cpp refusals.cpp reverse_join.cpp route.cpp rpc_server.cpp saved_contacts.cpp secure_random.cpp server_connection.cpp tls/peer_check.cpp tls/tls_engine.cpp
     tls/tls_identity.cpp tcp_state.cpp udp_seal.cpp udp_socket.cpp
   LINK kadenza_distributed_http2 kadenza_distributed_kademlia kadenza_distributed_identity kadenza_core kadenza_proto_node

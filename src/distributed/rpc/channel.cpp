@@ -104,7 +104,11 @@ core::Task<std::expected<void, Refusal>> Channel::handshake(std::unique_ptr<TlsE
     engine_->received(size);
   }
   timer_.cancel();
-  if (!refusal) co_return std::expected<void, Refusal>();
+  if (!refusal) {
+    if (check.identity != nullptr && !check.joining && !check.version.empty())
+      check.identity->versions().note(check.id, check.version);
+    co_return std::expected<void, Refusal>();
+  }
   plain_.resize(kPlainKept);
   if (!*late) co_await linger();
   closed_ = true;

@@ -10,6 +10,7 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/feature_level.hpp"
 #include "core/task.hpp"
 #include "distributed/rpc/channel.hpp"
 #include "distributed/rpc/http2/client_session.hpp"
@@ -35,6 +36,7 @@ class ClientConnection final : public Channel, private http2::ClientSession::Lis
   const Link& link() const noexcept { return link_; }
   /// The other side, once open() has succeeded.
   const core::NodeId& peer() const noexcept { return check_.id; }
+  core::FeatureLevel level() const noexcept { return check_.level; }
   std::optional<Refusal> refusal() const noexcept { return refusal_; }
 
   /// Takes another call.

@@ -164,8 +164,15 @@ void KademliaDriver::receive_one(const UdpSocket::Datagram& datagram, Instant no
     ++wire_.dropped_malformed;
     return;
   }
+  if (is_ignored_ && is_ignored_(message->sender.id)) return;
   if (!message->is_request()) udp_path(message->sender.id) = {.replied = now};
   node_.receive(datagram.from, *message, now, outbox_);
+}
+
+void KademliaDriver::set_ignored(std::function<bool(const core::NodeId&)> is_ignored) {
+  asio::post(strand_, [self = shared_from_this(), is_ignored = std::move(is_ignored)] {
+    self->is_ignored_ = is_ignored;
+  });
 }
 
 void KademliaDriver::carry_out() {

@@ -125,6 +125,10 @@ class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
   /// New keys, the current one first; replaces all that were there.
   core::Task<void> set_keys(identity::KeyRing keys);
 
+  /// Ignores the messages of the nodes for which this returns true, so that they count as offline. Called on
+  /// the driver's strand.
+  void set_ignored(std::function<bool(const core::NodeId&)> is_ignored);
+
   /// `tunnel` must live until it has been replaced by null.
   core::Task<void> set_tunnel(Tunnel* tunnel);
   /// The reply to a request that came through another node's tunnel. kInvalidArgument, kTooManyRequests,
@@ -193,6 +197,7 @@ class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
   WireCounters wire_;
   std::vector<kademlia::Contact> saved_;
   std::vector<kademlia::Contact> in_file_;  ///< sorted by id
+  std::function<bool(const core::NodeId&)> is_ignored_;
   Tunnel* tunnel_ = nullptr;
   std::unordered_map<core::NodeId, UdpPath> udp_paths_;
   boost::unordered_flat_map<std::uint64_t, std::shared_ptr<Waiting>> waiting_;  ///< by LookupId

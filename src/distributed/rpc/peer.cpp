@@ -162,6 +162,14 @@ void Peer::failed(kademlia::Endpoint endpoint, const Error& why) {
 }
 
 void Peer::start(const std::shared_ptr<PeerCall>& call) {
+  if (call->path != kDescribePath) {
+    const Admission admission = shared_->identity->versions().admission(id_);
+    call->needs_version = admission == Admission::kUnknown;
+    if (admission != Admission::kAccepted || connection_->level() < shared_->identity->required_level()) {
+      if (!call->needs_version) shared_->refusals.add(Refusal::kOldRelease);
+      return finish(call, fail(Errc::kUnavailable, std::string(tls::describe(Refusal::kOldRelease))));
+    }
+  }
   std::optional<core::Duration> timeout;
   if (call->deadline != core::Deadline::max()) timeout = call->deadline - shared_->clock.now();
   call->connection = connection_;

@@ -44,6 +44,7 @@ struct PeerCall {
   std::shared_ptr<ClientConnection> connection;  ///< on which it was started; null: it waits for one
   http2::Session::Stream stream = 0;
   std::optional<core::Instant> resend_until;  ///< set when its connection has broken
+  bool needs_version = false;                 ///< it was not sent, because the node's version is unknown
 
   bool done() const noexcept { return completion == nullptr; }
 };

@@ -14,6 +14,7 @@
 
 #include "core/await_tuple.hpp"
 #include "distributed/rpc/peer.hpp"
+#include "node.pb.h"
 
 namespace kadenza::distributed::rpc {
 
@@ -115,8 +116,24 @@ core::Task<peers::Answer> PeerConnections::call(kademlia::Contact to, std::strin
   call->path = path;
   call->request = std::move(request);
   call->deadline = deadline;
-  co_return co_await asio::async_initiate<const asio::use_awaitable_t<>, void(peers::Answer)>(
+  auto reply = co_await asio::async_initiate<const asio::use_awaitable_t<>, void(peers::Answer)>(
       kBegin, asio::use_awaitable, peer, call);
+  if (call->needs_version) {
+    if (auto described = co_await this->call(to, kDescribePath, {}, deadline); !described)
+      co_return described;
+    co_return co_await this->call(to, path, std::move(call->request), deadline);
+  }
+  if (reply && call->path == kDescribePath) {
+    v1::DescribeReply description;
+    if (!description.ParseFromString(*reply)) co_return core::fail(Errc::kUnavailable, "malformed response");
+    auto& versions = state_->shared->identity->versions();
+    if (versions.admission(to.id) == Admission::kUnknown || !description.version().empty())
+      versions.note(to.id, description.version());
+    // Callers take any reply for a sign that the node is online.
+    if (versions.admission(to.id) == Admission::kRefused)
+      co_return core::fail(Errc::kUnavailable, std::string(tls::describe(Refusal::kOldRelease)));
+  }
+  co_return reply;
 }
 
 void PeerConnections::set_routes(Routes routes, RoutesVersion version) {

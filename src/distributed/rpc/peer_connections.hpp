@@ -70,7 +70,8 @@ class PeerConnections final : public peers::Peers {
   void set_routes(Routes routes, RoutesVersion version = {});
 
   /// As Peers::call(). A node to which a connection is open is called on it, whatever `to` says of its
-  /// endpoint. Cancelled: kCancelled, at once.
+  /// endpoint. Cancelled: kCancelled, at once. A node that announces no version is first asked for it, and
+  /// one that is too old is kUnavailable, until Describe or a handshake shows an upgrade.
   core::Task<peers::Answer> call(kademlia::Contact to, std::string_view path, std::string request,
                                  core::Deadline deadline) override;
 

@@ -22,7 +22,7 @@ enum class Refusal : std::uint8_t {
   kHandshakeTimeout,
   kOverLimit,   ///< too many connections
   kProtocol,    ///< broke HTTP/2's rules, or a limit of ours
-  kOldRelease,  ///< its feature level is below the cluster's
+  kOldRelease,  ///< it is older than the previous release, or below the cluster's feature level
 };
 inline constexpr std::size_t kRefusals = 13;
 

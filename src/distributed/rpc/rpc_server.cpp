@@ -72,7 +72,8 @@ struct RpcServer::State final : ServerConnectionOwner, std::enable_shared_from_t
         const peers::Handlers& handlers, Options wanted)
       : identity(std::move(who)),
         options(std::move(wanted)),
-        shared{std::move(on), clock, *identity, handlers, options.limits, options.times, options.on_preamble},
+        shared{std::move(on),  clock,         *identity,           handlers,
+               options.limits, options.times, options.on_preamble, options.ask_version},
         handshakes(places(options.limits.handshakes, options.times.handshake)),
         joining(places(options.limits.joining, options.times.joining)) {}
 

@@ -68,6 +68,9 @@ class RpcServer {
     std::function<void(Preamble, Socket)> on_preamble = {};
     /// Called when a member has connected, before its first call is served; any thread. May be null.
     std::function<void(const core::NodeId&)> on_member = {};
+    /// Calls Describe on a member that announced no version; any thread. If it is null or learns nothing,
+    /// that member may only call the methods by which nodes find each other.
+    std::function<core::Task<void>(core::NodeId, core::Deadline)> ask_version = {};
   };
 
   /// `clock`, `identity` and `handlers` outlive the server and every call; `clock` is the machine's own.

@@ -2,6 +2,7 @@
 #include "distributed/rpc/server_connection.hpp"
 
 #include <algorithm>
+#include <string_view>
 
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -34,6 +35,19 @@ core::Result<std::string> outcome(const std::exception_ptr& failure, core::Resul
   } catch (const std::exception& error) {
     return fail(Errc::kInternal, error.what());
   }
+}
+
+/// A node cannot be asked for its version before it has joined and published its addresses and relays.
+bool is_needed_for_contact(std::string_view path) {
+  return path == kDescribePath || path == "/kadenza.v1.Cluster/Exchange" ||
+         path.starts_with("/kadenza.v1.Relay/") || path.starts_with("/kadenza.v1.Enrolment/");
+}
+
+std::unexpected<core::Error> caller_too_old() {
+  return fail(Errc::kForbidden,
+              core::message("own_release_outdated",
+                            "The cluster needs Kadenza {} or later. Upgrade Kadenza on this node.",
+                            kOldestPeerVersion));
 }
 
 }  // namespace
@@ -126,7 +140,7 @@ void ServerConnection::on_call(ServerSession::Call call) {
   }
   owner_->on_call();
   if (const auto required = shared_.identity.required_level();
-      check_.level < required && call.path != "/kadenza.v1.Node/Describe") {
+      check_.level < required && call.path != kDescribePath) {
     owner_->on_refused(*this, Refusal::kOldRelease);
     return session_->answer(
         call.stream,
@@ -134,6 +148,11 @@ void ServerConnection::on_call(ServerSession::Call call) {
                                              "The cluster uses feature level {}, and this node supports only "
                                              "level {}. Upgrade Kadenza on this node.",
                                              required, check_.level)));
+  }
+  if (member_ && call.path != kDescribePath &&
+      shared_.identity.versions().admission(*member_) == Admission::kRefused) {
+    owner_->on_refused(*this, Refusal::kOldRelease);
+    return session_->answer(call.stream, caller_too_old());
   }
   const auto* handler = (joining_ ? *joining_ : shared_.handlers).find(call.path);
   if (handler == nullptr) {
@@ -145,6 +164,16 @@ void ServerConnection::on_call(ServerSession::Call call) {
   if (alive_ >= 2 * shared_.limits.calls_per_connection)
     return session_->answer(call.stream, fail(Errc::kTooManyRequests, "too many concurrent requests"));
   serve(*handler, std::move(call));
+}
+
+core::Task<core::Result<std::string>> ServerConnection::serve_if_supported(
+    const peers::Handlers::Raw& handler, peers::Caller caller, std::string request) {
+  if (shared_.ask_version) co_await shared_.ask_version(caller.id, caller.deadline);
+  const Admission admission = shared_.identity.versions().admission(caller.id);
+  if (admission == Admission::kRefused) co_return caller_too_old();
+  if (admission == Admission::kUnknown)
+    co_return fail(Errc::kUnavailable, "the other node cannot call back to ask for this node's version");
+  co_return co_await handler(caller, std::move(request));
 }
 
 void ServerConnection::serve(const peers::Handlers::Raw& handler, ServerSession::Call call) {
@@ -164,7 +193,11 @@ void ServerConnection::serve(const peers::Handlers::Raw& handler, ServerSession:
     };
     asio::dispatch(self->executor(), std::move(deliver));
   };
-  asio::co_spawn(running->strand, handler(caller, std::move(call.message)),
+  const bool needs_version = member_ && !is_needed_for_contact(call.path) &&
+                             shared_.identity.versions().admission(*member_) == Admission::kUnknown;
+  asio::co_spawn(running->strand,
+                 needs_version ? serve_if_supported(handler, caller, std::move(call.message))
+                               : handler(caller, std::move(call.message)),
                  asio::bind_cancellation_slot(running->signal.slot(), std::move(finished)));
 }
 

@@ -46,6 +46,7 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
     RpcLimits limits;
     RpcTimes times;
     std::function<void(Preamble, Socket)> on_preamble;
+    decltype(RpcServer::Options::ask_version) ask_version;
   };
 
   ServerConnection(Socket socket, const Shared& shared, std::shared_ptr<ServerConnectionOwner> owner);
@@ -79,6 +80,8 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
   void on_tick(TimePoint now) override;
   bool needs_quick_ticks() const override;
 
+  core::Task<core::Result<std::string>> serve_if_supported(const peers::Handlers::Raw& handler,
+                                                           peers::Caller caller, std::string request);
   void serve(const peers::Handlers::Raw& handler, http2::ServerSession::Call call);
   void served(http2::Session::Stream stream, const std::shared_ptr<Running>& running,
               core::Result<std::string> reply);

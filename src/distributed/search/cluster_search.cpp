@@ -12,6 +12,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "core/await_on.hpp"
+#include "core/test_node.hpp"
 #include "distributed/kademlia/message.hpp"
 #include "distributed/placement/partition.hpp"
 #include "distributed/repair/lanes.hpp"
@@ -26,7 +27,7 @@ using services::search::count_song_shards;
 using services::search::ShardHits;
 
 /// For the other nodes' answers to one pass.
-constexpr core::Duration kPassTimeout = std::chrono::seconds(2);
+const core::Duration kPassTimeout = core::scaled_timeout(std::chrono::seconds(2));
 /// Limits of the lookups for missing shards, which are in vain while their nodes are offline.
 constexpr unsigned kShardLookupsMax = 8;
 constexpr core::Duration kShardLookupInterval = std::chrono::seconds(30);

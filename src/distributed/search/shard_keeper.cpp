@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/test_node.hpp"
 #include "distributed/search/hit_messages.hpp"
 
 namespace kadenza::distributed::search {
@@ -24,7 +25,7 @@ constexpr core::Duration kQuickDiscovery = std::chrono::seconds(3);
 /// How long a starting node looks for the other members before it takes over their shards.
 constexpr core::Duration kDiscoveryTimeout = std::chrono::seconds(30);
 constexpr core::Duration kSurveyTimeout = std::chrono::seconds(30);
-constexpr core::Duration kProbeTimeout = std::chrono::seconds(2);
+const core::Duration kProbeTimeout = core::scaled_timeout(std::chrono::seconds(2));
 
 /// Those of `surplus` that all of their nodes have indexed.
 core::Task<ShardSet> handed_over(const SearchParts& parts, const std::vector<ShardNode>& nodes,

@@ -205,12 +205,11 @@ void check_certificates(const NodeFacts& facts, Check check) {
   if (!facts.cluster || !facts.cluster->certificate_end) return;
   const auto left = days_until(*facts.cluster->certificate_end);
   if (left < kNodeOverdue) {
-    check.warn(
-        core::message("node_certificate_expiring",
-                      "This node's certificate was not renewed, and nodes of older releases refuse it in {} "
-                      "days. Start a node that stores songs.",
-                      std::max(left, {}).count()),
-        {ProblemKind::kCertificate, "node"});
+    check.warn(core::message("node_certificate_expiring",
+                             "This node's certificate was not renewed, and expires in {} days. Start a node "
+                             "that stores songs.",
+                             std::max(left, {}).count()),
+               {ProblemKind::kCertificate, "node"});
   } else {
     check.ok(core::message("node_certificate_valid", "This node's certificate is valid for {} more days.",
                            left.count()));
@@ -233,12 +232,20 @@ void check_issuers(const ClusterFacts& cluster, Check check) {
   } else if (cluster.issuers.size() == 1 && cluster.storing_members > 1) {
     check.warn(
         core::message("single_issuer_online",
-                      "{} is the only issuer. Upgrade the other nodes, which then become issuers, or run "
+                      "{} is the only issuer. Start the other nodes, which then become issuers, or run "
                       "“kadenza cluster issuer add NODE” there.",
                       online.front()));
   } else {
     check.ok(core::message("issuers_online", "Issuers online: {}.", fmt::join(online, ", ")));
   }
+}
+
+/// Why the member is refused, if it is too old.
+const core::Message* outdated_reason(const ClusterFacts& cluster, const core::NodeId& id) {
+  const auto found = std::ranges::find_if(cluster.warnings, [&](const auto& warning) {
+    return warning.node == id && warning.code == "old_release";
+  });
+  return found != cluster.warnings.end() ? &found->detail : nullptr;
 }
 
 void check_versions(const NodeFacts& facts, Check check) {
@@ -268,12 +275,6 @@ void check_membership(const NodeFacts& facts, Check check) {
   add_warnings(facts, "duplicate_node", check);
   add_warnings(facts, "pending_join", check);
   check.otherwise_ok(core::message("membership_ok", "Every member has finished joining and runs only once."));
-}
-
-bool has_outdated_node(const core::LibraryHealth& health) {
-  return std::ranges::any_of(health.nodes, [](const core::NodeHealth& node) {
-    return node.stores && node.status == core::NodeHealth::Status::kOutdated;
-  });
 }
 
 /// Their songs are unavailable until their first backup has ended.
@@ -347,7 +348,7 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
     lost.albums = albums_of_songs(facts.health->lost);
     for (const auto& song : facts.health->lost.names) lost.files.insert(std::hash<core::SongId>()(song.id));
   }
-  if (facts.health->unavailable.count > 0 && !has_outdated_node(*facts.health)) {
+  if (facts.health->unavailable.count > 0) {
     Finding& unavailable = check.error(
         core::message("songs_unavailable",
                       "Songs that cannot be played now: {}. “kadenza health” lists them. Start the "
@@ -402,8 +403,7 @@ void check_replication(const NodeFacts& facts, Check check) {
   if (!facts.cluster) return;
   const ClusterFacts& cluster = *facts.cluster;
   for (const auto& refusal : cluster.refusals) check.error(refusal);
-  // Older releases cannot list their copies, which leaves what this node knows of its own partitions.
-  const bool counted = facts.health && !has_outdated_node(*facts.health);
+  const bool counted = facts.health.has_value();
   const core::NetworkSnapshot& network = cluster.network;
   const std::size_t replicas = network.settings.replicas;
   const std::size_t possible = std::min(replicas, cluster.storing_members);
@@ -469,7 +469,8 @@ void check_paths(const NodeFacts& facts, Check check) {
     return !member.self && cluster.versions.contains(member.id);
   };
   const auto should_respond = [&](const core::NetworkMember& member) {
-    return !member.self && !cluster.without_replicas.contains(member.id);
+    return !member.self && !cluster.without_replicas.contains(member.id) &&
+           outdated_reason(cluster, member.id) == nullptr;
   };
   if (std::ranges::any_of(cluster.network.members, should_respond) &&
       std::ranges::none_of(cluster.network.members, responds)) {
@@ -483,7 +484,7 @@ void check_paths(const NodeFacts& facts, Check check) {
         "(--join)."));
   }
   for (const auto& member : cluster.network.members) {
-    if (member.self) continue;
+    if (member.self || outdated_reason(cluster, member.id) != nullptr) continue;
     const bool stores = should_respond(member) && !cluster.pending.contains(member.id);
     const Topic offline{stores ? ProblemKind::kNodeOffline : ProblemKind::kOther, member.id.text(),
                         member.name};

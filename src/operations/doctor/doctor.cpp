@@ -23,6 +23,7 @@
 #include "distributed/cluster/operators.hpp"
 #include "distributed/enrolment/standing.hpp"
 #include "distributed/member.hpp"
+#include "operations/health/cluster_status.hpp"
 #include "operations/health/member_probe.hpp"
 #include "operations/storage/data_folder.hpp"
 #include "services/accounts/account_book.hpp"
@@ -111,6 +112,9 @@ std::string Doctor::cluster_signs() const {
   for (const auto& member : view->members) {
     if (member.stores()) signs += parts_.member->directory().is_online(member.id) ? '+' : '-';
   }
+  for (const auto& warning : parts_.cluster->status().warnings()) {
+    if (warning.code == "old_release") signs += warning.node.text();
+  }
   return signs;
 }
 
@@ -194,7 +198,7 @@ core::Task<ClusterFacts> Doctor::gather_cluster() {
         account != nullptr ? *account : std::string(services::accounts::kFirstUser));
     if (user) facts.operators[member.id] = user->login();
   }
-  facts.warnings = member_warnings(*view, document.self(), parts_.cluster->exchange().monitor());
+  facts.warnings = parts_.cluster->status().warnings();
   facts.refusals = parts_.cluster->exchange().refusals();
   std::ranges::copy(facts.network.repair.refused_rows, std::back_inserter(facts.refusals));
   std::ranges::copy(facts.network.repair.documents.refused, std::back_inserter(facts.refusals));

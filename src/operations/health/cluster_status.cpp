@@ -5,18 +5,20 @@
 
 #include "core/log.hpp"
 #include "core/message_json.hpp"
-#include "distributed/cluster/warnings.hpp"
 
 namespace kadenza::operations {
 
+std::vector<distributed::cluster::Warning> ClusterStatus::warnings() const {
+  return member_warnings(*document_.view(), document_.self(), exchange_.monitor(), versions_.refused(),
+                         distributed::rpc::kOldestPeerVersion);
+}
+
 boost::json::object ClusterStatus::describe() const {
-  const auto view = document_.view();
-  boost::json::array warnings;
-  for (const auto& warning : member_warnings(*view, document_.self(), exchange_.monitor())) {
-    warnings.push_back(
+  boost::json::array list;
+  for (const auto& warning : warnings())
+    list.push_back(
         core::with_message({{"code", warning.code}, {"node", warning.node.text()}}, warning.detail));
-  }
-  return {{"feature_level", view->feature_level}, {"warnings", std::move(warnings)}};
+  return {{"feature_level", document_.view()->feature_level}, {"warnings", std::move(list)}};
 }
 
 core::Task<boost::json::array> ClusterStatus::unreached() {
@@ -30,18 +32,10 @@ core::Task<boost::json::array> ClusterStatus::unreached() {
 
 void ClusterStatus::log_new_warnings() {
   const auto before = std::exchange(logged_, {});
-  const auto view = document_.view();
-  for (const auto& warning : member_warnings(*view, document_.self(), exchange_.monitor())) {
+  for (const auto& warning : warnings()) {
     if (warning.code == "pending_join") continue;  // it shows for a moment in every join
-    // After an upgrade, until this node has announced its level.
-    if (warning.code == "old_release" && warning.node == document_.self()) continue;
     logged_.emplace(warning.code, warning.node);
-    if (before.contains({warning.code, warning.node})) continue;
-    if (warning.code == "old_release") {
-      core::log::info("{}", warning.detail);  // ordinary during an upgrade
-    } else {
-      core::log::warn("{}", warning.detail);
-    }
+    if (!before.contains({warning.code, warning.node})) core::log::warn("{}", warning.detail);
   }
 }
 

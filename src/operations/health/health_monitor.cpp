@@ -46,7 +46,7 @@ boost::json::object held_files_json(const core::HeldFileSet& set) {
 }
 
 boost::json::object node_health_json(const core::NodeHealth& node) {
-  constexpr std::array<std::string_view, 3> kStatuses{"online", "offline", "outdated"};
+  constexpr std::array<std::string_view, 2> kStatuses{"online", "offline"};
   boost::json::object shown{{"name", node.name},
                             {"status", kStatuses.at(static_cast<std::size_t>(node.status))}};
   if (node.id != core::NodeId()) shown["id"] = node.id.text();

@@ -10,8 +10,8 @@
 #include "core/message.hpp"
 #include "core/task.hpp"
 
-/// Tests which other members respond to RPCs now. The probe never fails: a member that does not respond is
-/// left out of `answered`.
+/// Tests which other members respond to RPCs now. The probe never fails: a member that does not respond or is
+/// too old is left out of `answered`.
 namespace kadenza::operations {
 
 class ClusterAccess;

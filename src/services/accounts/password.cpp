@@ -11,6 +11,7 @@
 
 #include "core/base32.hpp"
 #include "core/check.hpp"
+#include "core/test_node.hpp"
 
 namespace kadenza::services::accounts {
 namespace {
@@ -20,11 +21,9 @@ void require_sodium() {
   KADENZA_CHECK(ready);
 }
 
-/// The tests start hundreds of nodes, and Argon2 is half of a first start. Their switch is no setting: it has
-/// no flag and no configuration key, and only this exact sentence turns it on.
+/// The tests start hundreds of nodes, and Argon2 is half of a first start.
 PasswordCost cost_in_force(const PasswordCost& wanted) {
-  const char* value = std::getenv("KADENZA_TEST_WEAK_PASSWORD_HASHES");
-  if (value == nullptr || std::string_view(value) != "this-node-has-no-real-users") return wanted;
+  if (!core::is_test_node()) return wanted;
   return {.passes = crypto_pwhash_OPSLIMIT_MIN, .memory_bytes = crypto_pwhash_MEMLIMIT_MIN};
 }
 

@@ -42,10 +42,6 @@ Stamp FinalMap::newest() const {
   return newest;
 }
 
-void FinalMap::forget_removals(core::WallTime moment) {
-  std::erase_if(removals_, [&](const auto& removal) { return removal.second.wall() < moment; });
-}
-
 void FinalMap::forget_removals_beyond(std::size_t count) {
   if (removals_.size() <= count) return;
   std::vector<std::pair<Stamp, std::string>> latest;

@@ -39,9 +39,7 @@ class FinalMap {
   void supersede(const FinalMap& current) { live_.supersede(current.live_); }
   void drop_after(core::WallTime moment);
 
-  /// Only for keys that no node can still hold: a copy that comes back later would live again.
-  void forget_removals(core::WallTime moment);
-  /// Keeps the `count` latest removals.
+  /// Keeps the `count` latest removals. A copy of another key that comes back later would live again.
   void forget_removals_beyond(std::size_t count);
   /// Drops an entry without a trace: for what every node drops at the same time by itself.
   void drop(std::string_view key) { live_.drop(key); }

@@ -42,11 +42,6 @@ Stamp LwwMap::newest() const {
   return newest;
 }
 
-void LwwMap::forget_removals(core::WallTime moment) {
-  std::erase_if(entries_,
-                [&](const auto& entry) { return !entry.second.value && entry.second.stamp.wall() < moment; });
-}
-
 void LwwMap::drop(std::string_view key) {
   const auto found = entries_.find(key);
   if (found != entries_.end()) entries_.erase(found);

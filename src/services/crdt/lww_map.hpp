@@ -43,8 +43,6 @@ class LwwMap {
   /// Drops what is stamped after `moment`.
   void drop_after(core::WallTime moment);
 
-  /// Drops the tombstones of removals before `moment`.
-  void forget_removals(core::WallTime moment);
   /// Drops an entry without a trace: for what every node drops at the same time by itself.
   void drop(std::string_view key);
 

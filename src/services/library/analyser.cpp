@@ -448,6 +448,11 @@ void Analyser::notify() {
   });
 }
 
+core::Task<bool> Analyser::is_idle() {
+  co_return co_await core::await_on(
+      state_->strand, [state = state_]() -> core::Task<bool> { co_return state->idle && !state->notified; });
+}
+
 void Analyser::note_probe(const core::Digest& audio, const blobs::ReferenceStore::OpenFile& opened,
                           const media::Probe& probe) {
   if (probe.properties.duration <= kCachedDurationMin) return;

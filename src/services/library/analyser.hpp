@@ -71,6 +71,8 @@ class Analyser {
   SoundStore& sounds();
   /// New songs are waiting.
   void notify();
+  /// Whether nothing is queued, apart from songs that wait for a retry.
+  core::Task<bool> is_idle();
   /// Saves the analysis from probing this version of a file again. Blocks.
   void note_probe(const core::Digest& audio, const blobs::ReferenceStore::OpenFile& opened,
                   const media::Probe& probe);

@@ -37,7 +37,6 @@ class LocalSearch final : public search::ShardIndex {
   search::ShardStatus status() const override { return index_.status(); }
   void assign(search::ShardSet shards) override;
   core::Task<void> keep_lyrics(search::LyricsReader read) override { return lyrics_.keep(std::move(read)); }
-  void adopt_lyrics(search::ShardSet shards) override { lyrics_.adopt(shards); }
 
  private:
   /// False if the index still lacks rows that the catalogue had at the call.

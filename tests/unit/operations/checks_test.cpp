@@ -46,6 +46,15 @@ TEST_F(DoctorChecks, ErrorsComeFirst) {
   EXPECT_EQ(problems(), "error sandbox_check_failed, warning node_version_mismatch");
 }
 
+TEST_F(DoctorChecks, AnOutdatedMemberIsToBeUpgradedAndNotRestartedOrRemoved) {
+  for (std::uint8_t number = 2; number <= 3; ++number) {
+    cluster_.versions.erase(node(number));
+    cluster_.warnings.push_back(
+        {"old_release", node(number), core::message("member_release_outdated", "old")});
+  }
+  EXPECT_EQ(problems(), "warning member_release_outdated, warning member_release_outdated");
+}
+
 TEST_F(DoctorChecks, FreeSpaceLimitsShrinkWithTheDisk) {
   constexpr std::uint64_t kMegabyte = 1'000'000;
   facts_.disks = {{"data", 1999 * kMegabyte, 100'000 * kMegabyte}};
@@ -148,13 +157,9 @@ TEST_F(DoctorChecks, ASmallClusterIsFineUnlessMoreReplicasWereAskedFor) {
   EXPECT_EQ(problems(), "warning fewer_nodes_than_replicas");
 }
 
-TEST_F(DoctorChecks, UnavailableSongsMayBeOnANodeThatCannotListThem) {
+TEST_F(DoctorChecks, UnavailableSongsAreAnError) {
   facts_.health->unavailable.count = 1;
   EXPECT_EQ(problems(), "error songs_unavailable");
-  auto& older = facts_.health->nodes.emplace_back();
-  older.stores = true;
-  older.status = core::NodeHealth::Status::kOutdated;
-  EXPECT_EQ(problems(), "");
 }
 
 TEST_F(DoctorChecks, ARemovedNodeDoesNotBlameTheOthers) {

@@ -42,10 +42,8 @@ std::optional<Refusal> check_id(PeerCheck& check, X509* certificate) {
   const auto id = shared(certificate).node();
   if (!id || (check.wanted && *check.wanted != *id)) return Refusal::kWrongId;
   if (check.identity != nullptr && !check.identity->is_member(*id)) return Refusal::kRemoved;
-  // A server refuses each request instead, which tells the older node why.
-  if (check.wanted && check.identity != nullptr && check.level < check.identity->required_level()) {
-    return Refusal::kOldRelease;
-  }
+  // A joiner has no identity. Members check each call instead, so that Describe always passes.
+  if (check.identity == nullptr && check.level < core::kFeatureLevel) return Refusal::kOldRelease;
   check.id = *id;
   return std::nullopt;
 }
@@ -81,19 +79,24 @@ int verify(X509_STORE_CTX* store, void*) {
   return 0;
 }
 
-/// A TLS extension of the private-use range, in ClientHello and EncryptedExtensions: one byte, the level.
-void exchange_feature_levels(SSL_CTX& context) {
+/// A TLS extension of the private-use range, in ClientHello and EncryptedExtensions.
+void exchange_announcements(SSL_CTX& context) {
   constexpr unsigned kExtension = 0xff4b;
-  static constexpr unsigned char kOwn{core::kFeatureLevel};
-  const auto add = [](SSL*, unsigned, unsigned, const unsigned char** out, std::size_t* size, X509*,
+  const auto add = [](SSL* ssl, unsigned, unsigned, const unsigned char** out, std::size_t* size, X509*,
                       std::size_t, int*, void*) {
-    *out = &kOwn;
-    *size = 1;
+    static constexpr char kLevel = core::kFeatureLevel;
+    std::string_view own(&kLevel, 1);
+    if (SSL_get_app_data(ssl) != nullptr && check_of(ssl).identity != nullptr)
+      own = check_of(ssl).identity->announcement();
+    *out = reinterpret_cast<const unsigned char*>(own.data());
+    *size = own.size();
     return 1;
   };
   const auto parse = [](SSL* ssl, unsigned, unsigned, const unsigned char* in, std::size_t size, X509*,
                         std::size_t, int*, void*) {
-    if (size > 0 && SSL_get_app_data(ssl) != nullptr) check_of(ssl).level = in[0];
+    if (size == 0 || SSL_get_app_data(ssl) == nullptr) return 1;
+    check_of(ssl).level = in[0];
+    check_of(ssl).version.assign(in + 1, in + size);
     return 1;
   };
   SSL_CTX_add_custom_ext(&context, kExtension, SSL_EXT_CLIENT_HELLO | SSL_EXT_TLS1_3_ENCRYPTED_EXTENSIONS,
@@ -125,13 +128,13 @@ void attach(PeerCheck& check, TlsEngine& engine) {
 }
 
 void install_client_check(SSL_CTX& context) {
-  exchange_feature_levels(context);
+  exchange_announcements(context);
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER, nullptr);
   SSL_CTX_set_cert_verify_callback(&context, verify, nullptr);
 }
 
 void install_server_check(SSL_CTX& context) {
-  exchange_feature_levels(context);
+  exchange_announcements(context);
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   SSL_CTX_set_cert_verify_callback(&context, verify, nullptr);
   SSL_CTX_set_tlsext_servername_callback(&context, on_server_name);

@@ -3,10 +3,12 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include <openssl/types.h>
 
+#include "core/feature_level.hpp"
 #include "core/ids.hpp"
 #include "distributed/rpc/refusals.hpp"
 #include "distributed/rpc/tls/tls_identity.hpp"
@@ -29,6 +31,7 @@ struct PeerCheck {
   bool joining = false;  ///< server: the other side has no certificate and wants one
   core::NodeId id;       ///< the other side, once the handshake is done and unless it is joining
   core::FeatureLevel level = core::kFirstFeatureLevel;  ///< what the other side announced
+  std::string version;                                  ///< likewise; empty from 0.9.0 and earlier
   std::optional<Refusal> refusal;
 };
 

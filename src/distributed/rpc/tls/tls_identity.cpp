@@ -6,6 +6,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
+#include "core/features.hpp"
 #include "distributed/rpc/tls/peer_check.hpp"
 
 namespace kadenza::distributed::rpc::tls {
@@ -111,8 +112,9 @@ TlsIdentity::TlsIdentity(const identity::NodeKey& key, IsMember is_member)
 
 core::Result<std::shared_ptr<TlsIdentity>> TlsIdentity::create(const identity::NodeKey& key,
                                                                const Credentials& credentials,
-                                                               IsMember is_member) {
+                                                               IsMember is_member, std::string_view version) {
   const std::shared_ptr<TlsIdentity> made(new TlsIdentity(key, std::move(is_member)));
+  made->announcement_.assign(1, static_cast<char>(core::kFeatureLevel)).append(version);
   KADENZA_TRY_VOID(made->replace(credentials));
   return made;
 }

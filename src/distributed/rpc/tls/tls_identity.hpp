@@ -19,6 +19,7 @@
 #include "core/ids.hpp"
 #include "distributed/identity/certificate.hpp"
 #include "distributed/identity/node_key.hpp"
+#include "distributed/rpc/peer_versions.hpp"
 
 namespace kadenza::distributed::rpc::tls {
 
@@ -47,10 +48,10 @@ class TlsIdentity {
   using IsMember = std::function<bool(const core::NodeId&)>;
 
   /// kInvalidArgument: the certificate is not this key's, has another name than its id, or is not signed by
-  /// one of the authorities.
+  /// one of the authorities. `version` is the program's, which handshakes announce.
   static core::Result<std::shared_ptr<TlsIdentity>> create(const identity::NodeKey& key,
-                                                           const Credentials& credentials,
-                                                           IsMember is_member);
+                                                           const Credentials& credentials, IsMember is_member,
+                                                           std::string_view version = kOldestPeerVersion);
 
   /// New handshakes use these; connections that exist stay. As create(); on an error the old ones stay.
   core::Result<void> replace(const Credentials& credentials);
@@ -77,6 +78,9 @@ class TlsIdentity {
   /// The cluster's feature level: nodes below it are neither called nor served.
   core::FeatureLevel required_level() const noexcept { return required_level_; }
   void require_level(core::FeatureLevel level) noexcept { required_level_ = level; }
+  /// One byte for the feature level, and then the version.
+  const std::string& announcement() const noexcept { return announcement_; }
+  PeerVersions& versions() const noexcept { return versions_; }
 
  private:
   TlsIdentity(const identity::NodeKey& key, IsMember is_member);
@@ -87,6 +91,8 @@ class TlsIdentity {
   IsMember is_member_;
   std::function<Listing(const core::NodeId&)> listing_;
   mutable std::atomic<bool> revoked_ = false;
+  std::string announcement_;
+  mutable PeerVersions versions_;
   std::atomic<core::FeatureLevel> required_level_ = core::kFirstFeatureLevel;
   mutable std::mutex mutex_;  ///< guards what follows
   std::shared_ptr<const TlsContexts> contexts_;

@@ -42,17 +42,14 @@ TEST(NextStamp, AClockThatWasNeverSetFollowsTheObject) {
   EXPECT_GT(next_stamp(core::WallTime(1h), 1, at(5, 9)), at(5, 9));
 }
 
-TEST(LwwMap, ARemovalIsAWriteAndItsTombstoneCanGo) {
+TEST(LwwMap, ARemovalIsAWrite) {
   LwwMap map;
   map.put("a", "1", at(1));
   EXPECT_FALSE(map.put("a", "0", at(0)));
   EXPECT_TRUE(map.remove("a", at(2)));
   EXPECT_FALSE(map.put("a", "late", at(1, 9)));
   EXPECT_EQ(map.find("a"), nullptr);
-  map.forget_removals(kNow);
   EXPECT_EQ(map.entries().size(), 1U);
-  map.forget_removals(kNow + 1s);
-  EXPECT_TRUE(map.entries().empty());
 }
 
 TEST(FinalMap, WhatWasRemovedNeverComesBack) {

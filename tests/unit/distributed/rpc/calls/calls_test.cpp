@@ -51,6 +51,58 @@ TEST_F(Calls, AreNotSentToANodeBelowTheClustersFeatureLevel) {
   EXPECT_TRUE(refused.error().detail.contains("too old")) << refused.error().detail;
 }
 
+TEST(PeerVersions, AreComparedAsNumbers) {
+  for (const char* version : {"0.9.0", "0.9.3", "0.10.0", "1.0.0"})
+    EXPECT_TRUE(is_supported_version(version)) << version;
+  for (const char* version : {"0.8.0", "0.8.12", "0.1.0", "", "9", "x.9"})
+    EXPECT_FALSE(is_supported_version(version)) << version;
+}
+
+TEST_F(Calls, AreSentToANodeThatAnnouncesNoVersionOnlyIfItDescribesASupportedOne) {
+  ServingNode old(authority_, {}, ServingNode::quick_times(), 0, "");
+  const auto describe_as = [&old](const char* version) {
+    const std::lock_guard lock(old.mutex);
+    old.described_version = version;
+  };
+  describe_as("0.8.0");
+  const auto refused = here_.call(old.contact(), "/test/Echo", "x");
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().detail.contains("too old")) << refused.error().detail;
+  EXPECT_EQ(old.server->snapshot().calls, 1u);
+  EXPECT_EQ(here_.who->versions().refused().at(old.key.id()), "0.8.0");
+
+  describe_as("0.9.0");
+  CallingNode other(authority_);
+  EXPECT_EQ(other.call(old.contact(), "/test/Echo", "first"), "first");
+  ASSERT_TRUE(here_.call(old.contact(), std::string(kDescribePath), ""));
+  EXPECT_EQ(here_.call(old.contact(), "/test/Echo", "x"), "x");
+}
+
+TEST_F(Calls, OfANodeThatAnnouncesNoVersionAreServedOnlyOnceItHasShownASupportedOne) {
+  const auto call_as = [this](const char* version) {
+    {
+      const std::lock_guard lock(there_.mutex);
+      there_.callers_version = version;
+    }
+    return CallingNode(authority_, CallingNode::patient_times(), "")
+        .call(there_.contact(), "/test/Echo", "x");
+  };
+  const auto unknown = call_as("");
+  ASSERT_FALSE(unknown);
+  EXPECT_EQ(unknown.error().code, Errc::kUnavailable);
+  const auto refused = call_as("0.8.0");
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().detail.contains("Upgrade Kadenza")) << refused.error().detail;
+  EXPECT_EQ(there_.last_caller, core::NodeId());
+  EXPECT_EQ(call_as("0.9.0"), "x");
+}
+
+TEST_F(Calls, AreServedAgainWhenARefusedNodeAnnouncesANewVersion) {
+  there_.who->versions().note(here_.key.id(), "0.8.0");
+  EXPECT_EQ(here_.call(there_.contact(), "/test/Echo", "x"), "x");
+  EXPECT_TRUE(there_.who->versions().refused().empty());
+}
+
 TEST_F(Calls, ShareOneConnectionAtOnce) {
   std::vector<std::future<peers::Answer>> calls;
   for (int i = 0; i < 300; ++i)

@@ -123,9 +123,10 @@ class Removed {
 class ServingNode {
  public:
   explicit ServingNode(const TestAuthority& authority, RpcLimits limits = {}, RpcTimes times = quick_times(),
-                       std::uint16_t port = 0)
-      : who(*tls::TlsIdentity::create(key, authority.credentials(key),
-                                      [this](const core::NodeId& id) { return !removed.contains(id); })) {
+                       std::uint16_t port = 0, std::string_view announced = kOldestPeerVersion)
+      : who(*tls::TlsIdentity::create(
+            key, authority.credentials(key), [this](const core::NodeId& id) { return !removed.contains(id); },
+            announced)) {
     add_handlers();
     start(limits, times, port);
   }
@@ -169,6 +170,8 @@ class ServingNode {
   std::mutex mutex;
   core::NodeId last_caller;                            ///< guarded by mutex
   std::function<void(const core::NodeId&)> on_member;  ///< guarded by mutex
+  std::string described_version;                       ///< guarded by mutex
+  std::string callers_version;  ///< guarded by mutex: what a call back finds; empty: it fails
 
  private:
   void add_handlers() {
@@ -202,8 +205,10 @@ class ServingNode {
       co_return Big{std::string(std::stoul(request.bytes), 'b')};
     });
     handlers.add<v1::DescribeRequest>(
-        [](peers::Caller, v1::DescribeRequest) -> Task<Result<v1::DescribeReply>> {
+        [this](peers::Caller, v1::DescribeRequest) -> Task<Result<v1::DescribeReply>> {
+          const std::lock_guard lock(mutex);
           v1::DescribeReply reply;
+          reply.set_version(described_version);
           reply.set_name("attic");
           reply.add_http_urls("https://192.0.2.1:4747");
           co_return reply;
@@ -223,6 +228,11 @@ class ServingNode {
       const std::lock_guard lock(mutex);
       if (on_member) on_member(id);
     };
+    options.ask_version = [this](core::NodeId id, core::Deadline) -> Task<void> {
+      const std::lock_guard lock(mutex);
+      if (!callers_version.empty()) who->versions().note(id, callers_version);
+      co_return;
+    };
     server = std::make_unique<RpcServer>(threads.io.get_executor(), clock, who, handlers, options);
     const auto started = server->start();
     EXPECT_TRUE(started) << started.error().detail;
@@ -239,9 +249,11 @@ class CallingNode {
     return times;
   }
 
-  explicit CallingNode(const TestAuthority& authority, PeerTimes times = patient_times())
-      : who(*tls::TlsIdentity::create(key, authority.credentials(key),
-                                      [this](const core::NodeId& id) { return !removed.contains(id); })),
+  explicit CallingNode(const TestAuthority& authority, PeerTimes times = patient_times(),
+                       std::string_view announced = kOldestPeerVersion)
+      : who(*tls::TlsIdentity::create(
+            key, authority.credentials(key), [this](const core::NodeId& id) { return !removed.contains(id); },
+            announced)),
         peers(threads.io.get_executor(), clock, who, times) {}
   ~CallingNode() { core::spawn_future(threads.io.get_executor(), peers.stop()).get(); }
 
