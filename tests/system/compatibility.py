@@ -46,6 +46,10 @@ class Release:
         return RELEASED / str(self) / "attic.tar.xz"
 
     @property
+    def zones(self):
+        return RELEASED / str(self) / "zones.tar.xz"
+
+    @property
     def record(self):
         return RELEASED / str(self) / "record.json"
 

@@ -20,6 +20,7 @@ import released_attic  # noqa: E402
 import released_friends  # noqa: E402
 import released_member  # noqa: E402
 import released_pair  # noqa: E402
+import released_zones  # noqa: E402
 import test_access  # noqa: E402
 from fixtures import formats, mp3  # noqa: E402
 from hosts import Hosts  # noqa: E402
@@ -116,6 +117,7 @@ def main(binary):
         record["pair"] = released_pair.record(new_hosts(), binary, RELEASE.pair)
         record["friends"] = released_friends.record(new_hosts(), binary, RELEASE.friends)
         record["attic"] = released_attic.record(new_hosts(), binary, RELEASE.attic)
+        record["zones"] = released_zones.record(new_hosts(), binary, RELEASE.zones)
     assert all(record["settings"].values()), record["settings"]
     assert record["subsonic"] and all(record["subsonic"].values()), record["subsonic"]
     missing = {route.replace("/api/v1", "") for route in documented_routes()} - set(record["routes"])

@@ -10,6 +10,7 @@ import released_attic
 import released_friends
 import released_member
 import released_pair
+import released_zones
 from attics import attic
 from compatibility import differences
 from importing import added
@@ -151,6 +152,22 @@ def test_an_attic_journals_groups_vectors_and_a_profile_of_the_release_open_whol
     folder(ana, "restore", kept["folder"], "--at", f"@{kept['then']:.3f}", "--to", tmp_path / "then")
     assert released_pair.digests(tmp_path / "then") == kept["before"]
     assert decodes(ana, bob) == 0, "the sound vectors are the stored ones"
+
+
+@pytest.mark.parametrize("release", [one for one in RECORDS if "zones" in RECORDS[one]], ids=str)
+def test_zones_lyrics_fetched_metadata_and_a_replacement_of_the_release_open_whole(hosts, release, record):
+    kept = record["zones"]
+    owner, friend = nodes = released_pair.restored(hosts, release.zones, kept)
+    with released_zones.configured(nodes) as services:
+        owner.start()
+        wait_until(lambda: released_zones.zones(owner) == released_zones.ZONES, "the absent friend's zone is known")
+        friend.start()
+        assert list(differences(kept["served"], released_zones.observe(nodes, kept["paths"]))) == []
+        for node in nodes:
+            assert node.stop() == 0
+            node.start()
+        assert list(differences(kept["served"], released_zones.observe(nodes, kept["paths"]))) == []
+        assert services.count() == 0, "the answers are the stored ones"
 
 
 def test_routes_and_commands_keep_their_status_and_fields(new_node):
