@@ -13,12 +13,14 @@ TARGET_MS = 30
 
 def first_byte_ms(node: Any, song: str, audio_format: str) -> float:
     """Leaves after the first byte, so nothing is cached."""
+    cached = set(node.data.glob("transcodes/*-*"))
     started = time.perf_counter()
     with node.get(f"/songs/{song}/transcode", params={"format": audio_format}, stream=True) as answer:
-        assert answer.status_code == 200 and "ETag" not in answer.headers
+        assert answer.status_code == 200
         next(answer.iter_content(1))
         took = time.perf_counter() - started
     time.sleep(0.2)  # until the worker has ended and the next one is forked
+    assert set(node.data.glob("transcodes/*-*")) <= cached
     return took * 1000
 
 

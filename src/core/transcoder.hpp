@@ -11,7 +11,6 @@
 #include <string_view>
 
 #include "core/audio_stream.hpp"
-#include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/song.hpp"
 #include "core/task.hpp"
@@ -63,14 +62,24 @@ struct TranscodeRequest {
   bool anonymous = false;                        ///< through a share link; such requests get fewer slots
 };
 
-/// A complete transcode in the cache. It stays readable if it is evicted meanwhile.
-class CachedTranscode : public AudioStream {
+/// Begins the entity tag of a transcode that was named before it was encoded. No other node has that tag,
+/// even if it encodes the same bytes.
+inline constexpr std::string_view kNodeTagPrefix = "\"node-";
+
+/// One listener's view of a transcode, which may be cached, under way or not begun.
+class Transcode : public AudioStream {
  public:
-  virtual std::uint64_t size() const = 0;
-  /// The hash of the encoded bytes, since two nodes may encode the same song differently.
-  virtual const Digest& digest() const = 0;
-  /// Restricts the stream to a range inside size(). Call it before the first read.
-  virtual void select(ByteRange range) = 0;
+  struct Identity {
+    std::uint64_t size = 0;
+    std::string etag;  ///< strong, with its quotes
+  };
+
+  /// Known for MP3 and for whatever is cached.
+  virtual std::optional<Identity> identity() const = 0;
+  /// Call it once, before reading. `range` must lie inside the identity's size. Starts an encoder if one is
+  /// needed, and waits for its first bytes. kTooManyRequests: no slot is free for `user`; kDamagedMedia; and
+  /// the errors of MusicLibrary::open(). A read ignores its deadline while the encoder makes progress.
+  virtual Task<Result<void>> start(std::optional<ByteRange> range, std::string user) = 0;
 };
 
 /// Converts songs, wherever they are stored, to other formats. Thread-safe.
@@ -78,13 +87,8 @@ class Transcoder {
  public:
   virtual ~Transcoder() = default;
 
-  /// Null when it is not cached.
-  virtual std::unique_ptr<CachedTranscode> cached(const Song& song, const TranscodeRequest& request) = 0;
-  /// Returns once the first bytes exist. The stream must stay on the caller's executor, and destroying it
-  /// stops the encoder. kTooManyRequests: no slot is free for `user`; kInvalidArgument: the offset is past
-  /// the end; kDamagedMedia; and the errors of MusicLibrary::open().
-  virtual Task<Result<std::unique_ptr<AudioStream>>> start(Song song, TranscodeRequest request,
-                                                           std::string user, Deadline deadline) = 0;
+  /// Encodes nothing yet. kInvalidArgument: the offset is past the end.
+  virtual Result<std::unique_ptr<Transcode>> open(const Song& song, const TranscodeRequest& request) = 0;
 };
 
 }  // namespace kadenza::core

@@ -242,7 +242,7 @@ class CommandLine {
     std::string tls_certificate;
     std::string tls_key;
     unsigned threads = 0;
-    unsigned transcodes = 16;
+    unsigned transcodes = 64;
     std::string transcode_cache = "1GB";
   } serve_;
   struct {

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <span>
+#include <string>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,26 +18,34 @@
 namespace kadenza::views {
 namespace {
 
+core::Task<core::Result<void>> start_transcode(const Request& request, core::Transcode& transcode,
+                                               std::optional<core::ByteRange> range) {
+  if (request.method == http::verb::head) co_return core::Result<void>();
+  std::string user = request.principal ? request.principal->key() : request.source();
+  co_return co_await transcode.start(range, std::move(user));
+}
+
 /// Only entity tags validate a transcode: a date cannot tell two encodings apart.
-Response cached_response(const Request& request, const core::Encoding& encoding,
-                         std::unique_ptr<core::CachedTranscode> cached) {
-  const Validators validators{'"' + cached->digest().text() + '"', {}};
+core::Task<core::Result<Response>> ranged_response(const Request& request, const core::Encoding& encoding,
+                                                   std::unique_ptr<core::Transcode> transcode,
+                                                   core::Transcode::Identity identity) {
+  const Validators validators{std::move(identity.etag), {}};
   Conditions conditions;
   conditions.if_match = request.field(http::field::if_match);
   conditions.if_none_match = request.field(http::field::if_none_match);
   const auto precondition = evaluate(conditions, validators);
   if (precondition == Precondition::kFailed) {
-    return problem(http::status::precondition_failed, "precondition_failed",
-                   "The transcode has changed. Resume by time offset.");
+    co_return problem(http::status::precondition_failed, "precondition_failed",
+                      "The transcode has changed. Resume by time offset.");
   }
   Response response;
   response.add("ETag", validators.etag).add("Cache-Control", "private, no-cache");
   if (precondition == Precondition::kNotModified) {
     response.status = http::status::not_modified;
-    return response;
+    co_return response;
   }
 
-  const std::uint64_t size = cached->size();
+  const std::uint64_t size = identity.size;
   RangeAnswer wanted;
   const auto range_field = request.field(http::field::range);
   const bool unchanged = request.field(http::field::if_range).value_or(validators.etag) == validators.etag;
@@ -45,32 +55,31 @@ Response cached_response(const Request& request, const core::Encoding& encoding,
     response = problem(http::status::range_not_satisfiable, "range_not_satisfiable",
                        fmt::format("The range is outside the song's {} bytes.", size));
     response.add("Content-Range", fmt::format("bytes */{}", size));
-    return response;
+    co_return response;
   }
-  core::ByteRange range{0, size};
+  std::optional<core::ByteRange> range;
   if (wanted.kind == RangeAnswer::Kind::kPart) {
     range = wanted.range;
     response.status = http::status::partial_content;
     response.add("Content-Range",
-                 fmt::format("bytes {}-{}/{}", range.offset, range.offset + range.length - 1, size));
+                 fmt::format("bytes {}-{}/{}", range->offset, range->offset + range->length - 1, size));
   }
   response.add("Content-Type", encoding.content_type).add("Accept-Ranges", "bytes");
-  cached->select(range);
-  response.body = StreamBody{std::move(cached), range.length};
-  return response;
+  KADENZA_CO_TRY_VOID(co_await start_transcode(request, *transcode, range));
+  response.body = StreamBody{std::move(transcode), range ? range->length : size};
+  co_return response;
 }
 
-/// Not less than the real size, since a client stops reading there. Only MP3 has a constant bit rate.
+/// Not less than the real size, since a client stops reading there.
 std::uint64_t estimated_size(const core::Song& song, const core::TranscodeRequest& wanted) {
   const std::uint32_t nominal = wanted.encoding->bit_rate(wanted.kbit);
-  const std::uint64_t kbit =
-      wanted.encoding->name == "mp3" ? core::mp3_bit_rate(nominal) : nominal + nominal / 10 + 6;
+  const std::uint64_t kbit = nominal + nominal / 10 + 6;
   const auto length = std::max(song.properties.duration - wanted.offset, std::chrono::milliseconds(0));
   constexpr std::uint64_t kMarginMs = 500;
   return (static_cast<std::uint64_t>(length.count()) + kMarginMs) * kbit / 8;
 }
 
-/// Continues with zeros after the end, which decoders of MP3, ADTS and Ogg skip.
+/// Continues with zeros after the end, which decoders of ADTS and Ogg skip.
 class PaddedStream final : public core::AudioStream {
  public:
   explicit PaddedStream(std::unique_ptr<core::AudioStream> audio) : audio_(std::move(audio)) {}
@@ -126,19 +135,16 @@ core::Task<core::Result<Response>> transcoded_response(Environment& environment,
   if (environment.transcoder == nullptr)
     co_return core::fail(core::Errc::kUnavailable,
                          core::message("transcoding_not_available", "This node cannot transcode."));
-  if (auto cached = environment.transcoder->cached(song, wanted))
-    co_return cached_response(request, *wanted.encoding, std::move(cached));
+  wanted.anonymous = !request.principal;
+  KADENZA_CO_TRY(auto transcode, environment.transcoder->open(song, wanted));
+  if (auto identity = transcode->identity())
+    co_return co_await ranged_response(request, *wanted.encoding, std::move(transcode), std::move(*identity));
 
-  StreamBody body{nullptr, kUnknownLength};
-  if (request.method != http::verb::head) {
-    std::string user = request.principal ? request.principal->key() : request.source();
-    wanted.anonymous = !request.principal;
-    KADENZA_CO_TRY(body.stream,
-                   co_await environment.transcoder->start(song, wanted, std::move(user), request.deadline));
-  }
+  KADENZA_CO_TRY_VOID(co_await start_transcode(request, *transcode, std::nullopt));
+  StreamBody body{std::move(transcode), kUnknownLength};
   if (estimate_length && wanted.encoding->kbit_max > 0) {
     body.length = estimated_size(song, wanted);
-    if (body.stream) body.stream = std::make_unique<PaddedStream>(std::move(body.stream));
+    body.stream = std::make_unique<PaddedStream>(std::move(body.stream));
   }
   Response response;
   response.add("Content-Type", wanted.encoding->content_type).add("Accept-Ranges", "none");

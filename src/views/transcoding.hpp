@@ -10,10 +10,10 @@
 /// Serves transcoded audio from core::Transcoder, for both REST and Subsonic.
 namespace kadenza::views {
 
-/// Responds with the song in another format. A cached transcode has a length, an ETag and byte ranges.
-/// Otherwise the audio is streamed while it is encoded, and Range is ignored. With `estimate_length`, a lossy
-/// stream gets a length too and is padded with zeros to reach it. Encoder slots are allocated per
-/// `request.principal`, or per source for anonymous requests.
+/// Responds with the song in another format. An MP3 or a cached transcode has a length, an ETag and byte
+/// ranges; for any other, Range is ignored. With `estimate_length`, a lossy stream gets a length too and is
+/// padded with zeros to reach it. Encoder slots are allocated per `request.principal`, or per source for
+/// anonymous requests.
 core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
                                                        const core::Song& song, core::TranscodeRequest wanted,
                                                        bool estimate_length = false);

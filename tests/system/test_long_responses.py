@@ -11,7 +11,7 @@ import pytest
 from cluster import Cluster, at_node
 from fixtures import collection, mp3
 from subsonic import new_app
-from test_folder_versions import back_up, wait_backed_up
+from test_folder_versions import wait_backed_up
 from test_folders import add_folder, folder, wait_song
 
 
@@ -48,6 +48,14 @@ def members(body):
     return {archive.read(name) for name in archive.namelist()}
 
 
+def two_nodes(new_node):
+    """Their encoders have no room to run ahead of a response."""
+    cluster = Cluster(new_node)
+    for _ in range(2):
+        cluster.add("--transcode-cache", "1kB")
+    return cluster.grow(2)
+
+
 def begin_transcode(node):
     """With an offset, so that it is not cached."""
     parameters = {"format": "flac", "offset_ms": 1, "access_token": node.token}
@@ -60,7 +68,7 @@ KINDS = pytest.mark.parametrize("start, content", [(begin_zip, members), (begin_
 
 @KINDS
 def test_a_response_waits_for_a_node_that_restarts(new_node, tracks, start, content):
-    ben, ana = Cluster(new_node).grow(2)
+    ben, ana = two_nodes(new_node)
     assert at_node(ana, "uplink", "pause").returncode == 0
     add_folder(ana, tracks[0].parent)
     expected = content(start(ana).read())
@@ -77,7 +85,9 @@ def test_a_response_waits_for_a_node_that_restarts(new_node, tracks, start, cont
 
 @KINDS
 def test_a_response_continues_with_the_file_that_a_retag_has_replaced(new_node, tracks, start, content):
-    ana, ben = back_up(new_node, tracks[0].parent)
+    ben, ana = two_nodes(new_node)
+    add_folder(ana, tracks[0].parent)
+    wait_backed_up(ana)
     expected = content(start(ana).read())
     responses = [start(ana), start(ben)]
     collection.retag(tracks[2], title="Ebb")

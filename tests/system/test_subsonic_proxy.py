@@ -63,14 +63,15 @@ def test_a_posted_stream_survives_the_only_node_that_the_proxy_was_given(new_nod
 
 
 @pytest.mark.timeout(600)
-def test_a_real_transcode_survives_its_node(new_node, new_proxy):
+@pytest.mark.parametrize("name", ["opus", "mp3"])
+def test_a_real_transcode_survives_its_node(new_node, new_proxy, name):
     cluster = Cluster(new_node)
     nodes = cluster.grow(3)
     [(song, _)] = cluster.upload(nodes[0], [mp3.tune(9601, 1000, title="Encoded", artist="Proxied", album="Away")])
     app = new_app(nodes[0], "ana")
     wait_signed_in(app, nodes)
     proxy = new_proxy([node.url for node in nodes])
-    query = urllib.parse.urlencode(app.parameters(id=song["id"], format="opus", maxBitRate=256))
+    query = urllib.parse.urlencode(app.parameters(id=song["id"], format=name, maxBitRate=256, timeOffset=1))
     answer = http.client.HTTPResponse(proxy.connect(f"GET /rest/stream?{query} HTTP/1.1\r\nHost: x\r\n\r\n".encode()))
     answer.begin()
     received = answer.read(100_000)
@@ -78,7 +79,7 @@ def test_a_real_transcode_survives_its_node(new_node, new_proxy):
     next(node for node in nodes if node.url == serving).kill()
     received += answer.read()
     assert "resuming at byte" in proxy.log()
-    assert received == app.at(proxy.url).raw("stream", id=song["id"], format="opus", maxBitRate=256).content
+    assert received == app.at(proxy.url).raw("stream", id=song["id"], format=name, maxBitRate=256, timeOffset=1).content
 
 
 class FakeNode(http.server.ThreadingHTTPServer):
@@ -192,8 +193,9 @@ def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, sa
 
 
 @pytest.mark.parametrize("container", ["mp3", "adts"])
-@pytest.mark.parametrize("rate, estimated", [(44100, False), (22050, False), (44100, True)])
-def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy, container, rate, estimated):
+@pytest.mark.parametrize("rate, estimated, tagged", [(44100, False, False), (22050, False, False), (44100, True, False),
+                                                     (44100, True, True)])
+def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy, container, rate, estimated, tagged):
     playing = threading.Event()
 
     def ffmpeg(*arguments, **options):
@@ -206,6 +208,8 @@ def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy,
         body, end = (body[: len(body) // 2], b"") if dies else (body, b"0\r\n\r\n")
         request.send_response(200)
         request.send_header("Content-Type", "audio/mpeg" if container == "mp3" else "audio/aac")
+        if tagged:
+            request.send_header("ETag", f'"node-{dies}-{offset}"')
         if estimated:
             request.send_header("Content-Length", length)
             request.end_headers()

@@ -213,12 +213,12 @@ def test_the_cache_evicts_the_least_recently_used(new_node, next_tune):
     for song in (a, b, a, c, node.stored(next_tune(seconds=6)), a, c):
         transcoded(node, song, format="mp3")
         assert 0 < cache_bytes(node) <= 90_000
-    cached = ["ETag" in node.request("HEAD", f"/songs/{song['id']}/transcode?format=mp3").headers for song in songs]
-    assert cached == [True, False, True]
+    tags = [node.request("HEAD", f"/songs/{song['id']}/transcode?format=mp3").headers["ETag"] for song in songs]
+    assert [any(node.data.glob(f"transcodes/*-{tag[-53:-1]}")) for tag in tags] == [True, False, True]
 
 
 def test_a_full_node_says_when_to_retry_and_a_leaving_listener_frees_the_slot(new_node, long_audio, next_tune):
-    node = new_node("--transcodes", "1")
+    node = new_node("--transcodes", "1", "--transcode-cache", "1MB")  # no room to run ahead
     song, short = node.stored(long_audio), node.stored(next_tune())
     with transcode(node, song, format="flac", stream=True) as playing:
         assert playing.raw.read(4) == b"fLaC"
@@ -230,7 +230,7 @@ def test_a_full_node_says_when_to_retry_and_a_leaving_listener_frees_the_slot(ne
 
 
 def test_visitors_leave_transcoders_to_users_and_a_busy_node_answers_apps_in_their_format(new_node, long_audio):
-    node = new_node("--transcodes", "2")
+    node = new_node("--transcodes", "2", "--transcode-cache", "1kB")  # no room to run ahead or to share
     song, app = node.stored(long_audio), new_app(node, "ana")
     token = User(node, node.token).share("song", song["id"])["token"]
 
@@ -251,7 +251,7 @@ def test_visitors_leave_transcoders_to_users_and_a_busy_node_answers_apps_in_the
 def test_a_worker_that_dies_breaks_the_connection(new_node, long_audio):
     node = new_node()
     song = node.stored(long_audio)
-    with transcode(node, song, format="flac", stream=True) as playing:
+    with transcode(node, song, format="opus", stream=True) as playing:
         media = next(
             pid for pid in node.processes() if Path(f"/proc/{pid}/stat").read_text().split()[3] == str(node.process.pid)
         )

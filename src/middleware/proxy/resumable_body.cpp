@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "core/transcoder.hpp"
+
 namespace kadenza::middleware {
 namespace {
 
@@ -48,6 +50,7 @@ ResumableBody::ResumableBody(Failover& nodes, Request request, Response first)
       watch_(nodes.http()) {
   const bool is_get = request_.repeatable && request_.head.method() == http::verb::get;
   auto extent = extent_of(first);
+  if (etag_.starts_with(core::kNodeTagPrefix)) etag_.clear();  // says nothing about another node's bytes
   can_replay_ = is_get && (first.status() == 200 || extent) &&
                 first.header(http::field::content_type).starts_with("audio/");
   if (extent) {
@@ -55,13 +58,13 @@ ResumableBody::ResumableBody(Failover& nodes, Request request, Response first)
     end_ = extent->end;
   }
   const bool is_live = can_replay_ && !offset_parameter(request_.head.target()).empty() &&
-                       (!extent || (etag_.empty() && first.status() == 200));
+                       (!extent || (etag_.empty() && extent->first == 0));
   estimated_ = is_live && extent;
   if (is_live) {
     const std::string_view type = first.header(http::field::content_type);
     if (type == "audio/mpeg" || type == "audio/aac") clock_.emplace();
   }
-  if (is_get && extent && extent->has_strong_etag()) {
+  if (is_get && extent && !etag_.empty() && extent->has_strong_etag()) {
     stream_.emplace(nodes_, request_, std::move(first), std::move(*extent));
   } else {
     response_ = std::move(first);

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 /// A transcode is a conversation on the job's reply socket, so the song may be on another node and the worker
-/// runs only as fast as its listener reads. The worker's messages are framed like replies and start with a
+/// runs only as fast as the node reads. The worker's messages are framed like replies and start with a
 /// TranscodeMessage; any other is a failure.
 namespace kadenza::services::media {
 

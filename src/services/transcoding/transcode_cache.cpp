@@ -85,7 +85,7 @@ void TranscodeCache::erase(const core::Digest& key) {
   if (const auto found = index_.find(key); found != index_.end()) evict_locked(found->second);
 }
 
-TranscodeCache::Writer::Writer(std::shared_ptr<TranscodeCache> cache, const core::Digest& key)
+TranscodeCache::Writer::Writer(std::shared_ptr<TranscodeCache> cache, std::optional<core::Digest> key)
     : cache_(std::move(cache)), key_(key) {}
 
 TranscodeCache::Writer::~Writer() {
@@ -103,23 +103,26 @@ bool TranscodeCache::Writer::append(std::span<const std::uint8_t> bytes) {
     std::string pattern = cache_->folder_ / "partial.XXXXXX";
     file_.reset(::mkostemp(pattern.data(), O_CLOEXEC));
     if (!file_) return false;
-    path_ = pattern;
+    if (key_ || ::unlink(pattern.c_str()) != 0) path_ = pattern;
   }
-  if (fs::space(path_, error).available < kFreeDiskBytesMin || !cache_->reserve(bytes.size())) return false;
+  if (fs::space(cache_->folder_, error).available < kFreeDiskBytesMin || !cache_->reserve(bytes.size()))
+    return false;
   reserved_ += bytes.size();
   hash_.update(bytes);
   return ::write(file_.get(), bytes.data(), bytes.size()) == std::ssize(bytes);
 }
 
-void TranscodeCache::Writer::commit() {
-  if (!file_ || ::fdatasync(file_.get()) != 0) return;
-  const Entry entry{key_, hash_.finish(), reserved_};
+bool TranscodeCache::Writer::commit(std::optional<core::Digest> digest) {
+  if (!key_ || !file_ || ::fdatasync(file_.get()) != 0) return false;
+  const Entry entry{*key_, digest.value_or(hash_.finish()), reserved_};
   const std::lock_guard lock(cache_->mutex_);
-  if (cache_->index_.contains(key_) || ::rename(path_.c_str(), cache_->path_of(entry).c_str()) != 0) return;
+  if (cache_->index_.contains(entry.key) || ::rename(path_.c_str(), cache_->path_of(entry).c_str()) != 0)
+    return false;
   path_.clear();
-  cache_->index_[key_] = cache_->entries_.insert(cache_->entries_.end(), entry);
+  cache_->index_[entry.key] = cache_->entries_.insert(cache_->entries_.end(), entry);
   cache_->stored_ += entry.size;
   cache_->reserved_ -= std::exchange(reserved_, 0);
+  return true;
 }
 
 }  // namespace kadenza::services::transcoding

@@ -16,8 +16,8 @@
 
 namespace kadenza::services::transcoding {
 
-/// Caches complete transcodes as files named KEY-DIGEST, evicted least recently used first. Those still being
-/// written count against the capacity too. A disk error only means that something is not cached. Thread-safe
+/// Caches complete transcodes as files named KEY-DIGEST, evicted least recently used first. The files of
+/// writers count against the capacity too. A disk error only means that something is not cached. Thread-safe
 /// and blocking; owned through a shared_ptr, which its writers share.
 class TranscodeCache : public std::enable_shared_from_this<TranscodeCache> {
  public:
@@ -27,21 +27,25 @@ class TranscodeCache : public std::enable_shared_from_this<TranscodeCache> {
     core::Digest digest;
   };
 
-  /// An entry being written; discarded unless committed. One owner.
+  /// A file being written; discarded unless committed. Without a key it is unlinked, and never becomes an
+  /// entry. One owner.
   class Writer {
    public:
-    Writer(std::shared_ptr<TranscodeCache> cache, const core::Digest& key);
+    Writer(std::shared_ptr<TranscodeCache> cache, std::optional<core::Digest> key);
     Writer(const Writer&) = delete;
     Writer& operator=(const Writer&) = delete;
     ~Writer();
 
-    /// False when the cache or the disk has no room; the writer is useless then.
+    /// False when the cache or the disk has no room; append no more then.
     bool append(std::span<const std::uint8_t> bytes);
-    void commit();
+    /// `digest` identifies the bytes; by default it is their hash. Returns whether the cache took the file.
+    bool commit(std::optional<core::Digest> digest);
+    /// For reading what has been appended, on any thread.
+    int descriptor() const { return file_.get(); }
 
    private:
     std::shared_ptr<TranscodeCache> cache_;
-    core::Digest key_;
+    std::optional<core::Digest> key_;
     std::filesystem::path path_;
     core::UniqueFd file_;
     core::Sha256 hash_;

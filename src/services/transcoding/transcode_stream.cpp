@@ -2,8 +2,6 @@
 #include "services/transcoding/transcode_stream.hpp"
 
 #include <algorithm>
-#include <array>
-#include <chrono>
 #include <cstring>
 #include <utility>
 
@@ -12,8 +10,9 @@
 #include <boost/asio/write.hpp>
 
 #include "core/await_tuple.hpp"
-#include "core/blocking.hpp"
 #include "services/media/messages.hpp"
+#include "services/media/transcode_messages.hpp"
+#include "services/transcoding/mp3_frames.hpp"
 
 namespace kadenza::services::transcoding {
 namespace {
@@ -40,29 +39,46 @@ std::unexpected<core::Error> worker_failure(std::span<const std::uint8_t> messag
 TranscodeStream::TranscodeStream(Parts parts)
     : worker_(std::make_shared<Socket>(std::move(parts.worker))),
       song_(std::move(parts.song)),
-      cache_(std::move(parts.cache)),
+      exact_(parts.exact),
       slot_(std::move(parts.slot)),
-      clock_(parts.clock),
-      blocking_(std::move(parts.blocking)) {}
+      clock_(parts.clock) {}
 
-core::Task<core::Result<std::size_t>> TranscodeStream::read(std::span<std::uint8_t> out,
-                                                            core::Deadline deadline) {
-  song_.enable_retries();
-  KADENZA_CO_TRY_VOID(co_await fill(deadline));
-  const std::size_t count = std::min(out.size(), unread_.size());
-  std::copy_n(unread_.begin(), count, out.begin());
-  unread_ = unread_.subspan(count);
-  co_return count;
+core::Task<core::Result<std::span<const std::uint8_t>>> TranscodeStream::at(std::uint64_t position) {
+  while (position >= piece_at_ + piece_.size()) {
+    piece_at_ += std::exchange(piece_, {}).size();
+    KADENZA_CO_TRY_VOID(co_await next_piece());
+    if (piece_.empty()) co_return piece_;
+  }
+  co_return piece_.subspan(position - piece_at_);
 }
 
-core::Task<core::Result<void>> TranscodeStream::fill(core::Deadline deadline) {
-  if (!unread_.empty() || ended_) co_return core::Result<void>();
-  const auto now = clock_.now();
-  asio::steady_timer timeout(worker_->get_executor(), std::min(deadline, now + std::chrono::hours(1)) - now);
+void TranscodeStream::stop() {
+  boost::system::error_code ignored;
+  worker_->close(ignored);
+  slot_.reset();
+}
+
+core::Task<core::Result<void>> TranscodeStream::next_piece() {
+  if (piece_at_ > 0) song_.enable_retries();
+  const core::Deadline deadline = clock_.now() + kTimeout;
+  asio::steady_timer timeout(worker_->get_executor(), kTimeout);
   timeout.async_wait([weak = std::weak_ptr(worker_)](boost::system::error_code error) {
     if (const auto worker = weak.lock(); worker && !error) worker->close(error);
   });
-  while (unread_.empty() && !ended_) KADENZA_CO_TRY_VOID(co_await receive(deadline));
+  while (piece_.empty() && !ended_) KADENZA_CO_TRY_VOID(co_await receive(deadline));
+  if (exact_) {
+    if (piece_at_ == 0 && piece_.size() >= first_header_.size())
+      std::copy_n(piece_.begin(), first_header_.size(), first_header_.begin());
+    const std::uint64_t missing = exact_->size - piece_at_;
+    if (piece_.empty()) {
+      message_ = silent_mp3_frames(first_header_, exact_->kbit, missing);
+      piece_ = message_;
+    } else if (piece_.size() >= missing) {
+      piece_ = piece_.first(missing);
+      ended_ = true;
+    }
+  }
+  if (ended_) stop();
   co_return core::Result<void>();
 }
 
@@ -81,14 +97,12 @@ core::Task<core::Result<void>> TranscodeStream::receive(core::Deadline deadline)
   const TranscodeMessage kind{message_.front()};
   if (kind == TranscodeMessage::kInput) co_return co_await send_block(deadline);
   if (kind == TranscodeMessage::kOutput) {
-    unread_ = std::span(message_).subspan(1);
+    piece_ = std::span(message_).subspan(1);
   } else if (kind == TranscodeMessage::kEnd) {
     ended_ = true;
-    slot_.reset();
   } else {
     co_return worker_failure(message_);
   }
-  if (cache_) co_await cache_output();
   co_return core::Result<void>();
 }
 
@@ -104,13 +118,6 @@ core::Task<core::Result<void>> TranscodeStream::send_block(core::Deadline deadli
   const auto sent = co_await asio::async_write(*worker_, buffer, core::kAwaitTuple);
   if (std::get<0>(sent)) co_return worker_lost();
   co_return core::Result<void>();
-}
-
-core::Task<void> TranscodeStream::cache_output() {
-  co_await core::run_on(blocking_, [this] {
-    if (ended_) cache_->commit();
-    if (ended_ || !cache_->append(unread_)) cache_.reset();
-  });
 }
 
 }  // namespace kadenza::services::transcoding
