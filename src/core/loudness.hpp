@@ -11,6 +11,13 @@
 
 namespace kadenza::core {
 
+/// A song's loudness as it is heard. What is stored is the measurement of the file's channels, but players
+/// send a mono file to both speakers, which doubles its power.
+inline std::optional<Loudness> played_loudness(std::optional<Loudness> measured, const Song& song) {
+  if (measured && song.properties.channels == 1) measured->integrated_lufs += 10 * std::log10(2.0);
+  return measured;
+}
+
 struct TrackLoudness {
   Loudness loudness;
   std::chrono::milliseconds duration{0};

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -263,6 +264,9 @@ struct LookupResult {
   std::vector<std::optional<Artist>> artists;
 };
 
+/// No loudness means silence.
+using LoudnessById = std::map<SongId, std::optional<Loudness>>;
+
 /// A piece of the change feed of this node's catalogue. A slot holds one song at a time.
 struct SongChanges {
   struct Written {
@@ -311,8 +315,13 @@ class MusicLibrary {
   }
   /// LRC or plain UTF-8 text, for parse_lyrics(). kNotFound when the song has none.
   virtual Task<Result<std::string>> lyrics(SongId id, Deadline deadline) = 0;
-  /// kUnavailable while they are not computed yet.
+  /// kUnavailable while they are not computed yet. The loudness is played_loudness().
   virtual Task<Result<DerivedFacts>> derived_facts(SongId id, Deadline deadline) = 0;
+  /// The same loudness, for those of the songs that this node has analysed. Asks no other node. The songs
+  /// must outlive the call.
+  virtual Task<Result<LoudnessById>> local_loudness(std::vector<const Song*> /*songs*/) {
+    co_return LoudnessById();
+  }
 
   virtual Task<Result<SearchResults>> search(SearchRequest request, Deadline deadline) = 0;
 

@@ -51,6 +51,7 @@ class DistributedLibrary final : public core::MusicLibrary {
                                                 std::uint32_t pixels, core::Deadline deadline) override;
   core::Task<core::Result<core::DerivedFacts>> derived_facts(core::SongId id,
                                                              core::Deadline deadline) override;
+  core::Task<core::Result<core::LoudnessById>> local_loudness(std::vector<const core::Song*> songs) override;
   core::Task<core::Result<core::SearchResults>> search(core::SearchRequest request,
                                                        core::Deadline deadline) override;
   core::Task<core::Result<core::Page<core::Song>>> songs(core::SongListRequest request,

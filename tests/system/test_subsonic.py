@@ -39,6 +39,8 @@ def server(new_module_node):
         node.audio_of[song["id"]] = audio
     node.finds(song, "tag")
     node.ids = list(node.audio_of)
+    for song in node.ids:  # its replayGain appears then
+        wait_until(lambda: node.get(f"/songs/{song}/waveform"), "the song is analysed")  # noqa: B023
     return node
 
 

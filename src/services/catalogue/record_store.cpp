@@ -265,6 +265,20 @@ Result<std::optional<core::DerivedFacts>> RecordStore::facts(core::SongId id) co
   });
 }
 
+Result<void> RecordStore::for_each_facts(
+    std::span<const core::Song* const> songs,
+    const std::function<void(const core::Song&, const core::DerivedFacts&)>& visit) const {
+  return database_.read([&](Connection& connection) -> Result<void> {
+    for (const core::Song* song : songs) {
+      Query query(connection, "SELECT facts FROM derived JOIN records USING (record) WHERE id = ?1",
+                  song->id);
+      if (!query.step()) continue;
+      if (const auto facts = decode_facts(query.blob(0))) visit(*song, *facts);
+    }
+    return {};
+  });
+}
+
 Result<std::vector<core::SongId>> RecordStore::unanalysed(std::size_t limit) const {
   return database_.read([&](Connection& connection) -> Result<std::vector<core::SongId>> {
     Query query(connection, "SELECT id FROM unanalysed JOIN records USING (record) ORDER BY record LIMIT ?1",

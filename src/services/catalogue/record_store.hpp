@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "core/error.hpp"
@@ -61,6 +62,10 @@ class RecordStore {
   /// song out of the queue. kNotFound when no record has this id.
   core::Result<void> put_facts(Transaction& transaction, core::SongId id, const core::DerivedFacts& facts);
   core::Result<std::optional<core::DerivedFacts>> facts(core::SongId id) const;
+  /// Visits those of the songs that have intact facts, in one read. `visit` must not use the database.
+  core::Result<void> for_each_facts(
+      std::span<const core::Song* const> songs,
+      const std::function<void(const core::Song&, const core::DerivedFacts&)>& visit) const;
 
   /// Songs without derived facts, oldest first. The queue is kept in the database and survives a restart.
   core::Result<std::vector<core::SongId>> unanalysed(std::size_t limit) const;

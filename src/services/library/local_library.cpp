@@ -13,6 +13,7 @@
 #include "core/attachments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "core/loudness.hpp"
 #include "services/library/cue_tracks.hpp"
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/editing/maintenance.hpp"
@@ -419,8 +420,21 @@ core::Task<Result<core::Image>> LocalLibrary::scaled_cover(
 }
 
 core::Task<Result<core::DerivedFacts>> LocalLibrary::derived_facts(core::SongId id, core::Deadline deadline) {
-  KADENZA_CO_TRY_VOID(co_await song(id, deadline));
-  co_return co_await parts_->song_store.facts_of(id);
+  KADENZA_CO_TRY(const auto known, co_await song(id, deadline));
+  auto facts = co_await parts_->song_store.facts_of(id);
+  if (facts) facts->loudness = core::played_loudness(facts->loudness, known);
+  co_return facts;
+}
+
+core::Task<Result<core::LoudnessById>> LocalLibrary::local_loudness(std::vector<const core::Song*> songs) {
+  co_return co_await core::run_on(parts_->options.blocking, [this, &songs]() -> Result<core::LoudnessById> {
+    core::LoudnessById found;
+    KADENZA_TRY_VOID(parts_->records.for_each_facts(
+        songs, [&found](const core::Song& song, const core::DerivedFacts& facts) {
+          found.emplace(song.id, core::played_loudness(facts.loudness, song));
+        }));
+    return found;
+  });
 }
 
 core::Task<Result<core::SearchResults>> LocalLibrary::search(core::SearchRequest request,

@@ -114,6 +114,7 @@ Outcome get_now_playing(Call& call) {
   ids.reserve(entries.size());
   for (const auto& entry : entries) ids.push_back(entry.song);
   KADENZA_CO_TRY(const auto songs, co_await find_songs(call, std::move(ids)));
+  co_await load_gains(call, songs, &SongsById::value_type::second);
   const auto now = call.environment.clock.wall_now();
   call.out.object("nowPlaying").list("entry");
   for (const auto& entry : entries) {

@@ -101,7 +101,7 @@ Outcome get_music_directory(Call& call) {
         .set("parent", to_text(detail.album.artist_id))
         .set("name", detail.album.title);
     write_annotation(call, core::ItemRef::of(detail.album.id));
-    write_songs(call, "child", detail.songs);
+    co_await write_songs(call, "child", detail.songs, Listing::kWholeAlbum);
   }
   co_return core::Result<void>();
 }
@@ -148,13 +148,15 @@ Outcome get_album(Call& call) {
   call.out.object("album");
   write_album(call, detail.album, View::kTags, detail.songs);
   if (call.extended) write_disc_titles(call.out, detail.songs);
-  write_songs(call, "song", detail.songs);
+  co_await write_songs(call, "song", detail.songs, Listing::kWholeAlbum);
   co_return core::Result<void>();
 }
 
 Outcome get_song(Call& call) {
   KADENZA_CO_TRY(const auto id, required_id<core::SongId>(call));
   KADENZA_CO_TRY(const auto song, co_await core::song_or_replacement(call.library(), id, call.deadline()));
+  const std::span songs(&song, 1);
+  co_await load_gains(call, songs);
   call.out.object("song");
   write_song(call, song);
   co_return core::Result<void>();

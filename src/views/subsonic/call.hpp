@@ -36,7 +36,9 @@ struct Call : Parameters {
   /// For a list too long for memory: adds the next items to `out`, also while the response is being sent.
   /// False after the last.
   std::function<core::Task<core::Result<bool>>()> next_items = {};
-  std::map<core::SongId, core::Digest> covers = {};  ///< filled by load_covers()
+  std::map<core::SongId, core::Digest> covers = {};   ///< filled by load_covers()
+  core::LoudnessById loudness = {};                   ///< set by load_gains()
+  std::optional<core::Loudness> album_loudness = {};  ///< likewise
   /// These two are filled by resolve_folders(). No folders means the whole library.
   std::vector<std::shared_ptr<const core::FolderTree>> folders = {};
   OpenDirectory directory = {};  ///< null unless `id` is a directory's

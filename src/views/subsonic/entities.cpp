@@ -13,6 +13,7 @@
 
 #include "core/date_added.hpp"
 #include "core/identity.hpp"
+#include "core/loudness.hpp"
 #include "core/tag_fields.hpp"
 #include "views/fetched_metadata.hpp"
 #include "views/playlist_cover.hpp"
@@ -54,6 +55,20 @@ void write_genres(Document& out, const std::vector<std::string>& genres) {
   out.list("genres");
   for (const auto& genre : genres) out.item().set("name", genre).end();
   out.end();
+}
+
+/// The tags' values, or else the measured ones.
+core::ReplayGain replay_gain_of(const Call& call, const core::Song& song) {
+  core::ReplayGain gain = song.tags.replay_gain;
+  if (const auto found = call.loudness.find(song.id); found != call.loudness.end() && found->second) {
+    gain.track_gain = found->second->track_gain_db();
+    gain.track_peak = found->second->true_peak;
+  }
+  if (!gain.album_gain && call.album_loudness) {
+    gain.album_gain = call.album_loudness->track_gain_db();
+    gain.album_peak = call.album_loudness->true_peak;
+  }
+  return gain;
 }
 
 void write_replay_gain(Document& out, const core::ReplayGain& gain) {
@@ -126,7 +141,6 @@ void write_song_extensions(Document& out, const core::Song& song, std::string_vi
   if (!tags.work.empty()) out.item().set("name", tags.work).end();
   out.end();
   write_contributors(out, tags);
-  write_replay_gain(out, tags.replay_gain);
 }
 
 /// A song of each album, for its release types, of which the album's row has at most one. The songs with the
@@ -219,7 +233,9 @@ void write_song(Call& call, const core::Song& song, std::string_view directory) 
       .set("type", "music")
       .set("created", core::date_added(song));
   write_annotation(call, core::ItemRef::of(song.id));
-  if (call.extended) write_song_extensions(out, song, artist_id);
+  if (!call.extended) return;
+  write_song_extensions(out, song, artist_id);
+  write_replay_gain(out, replay_gain_of(call, song));
 }
 
 void write_album(Call& call, const core::Album& album, View view, std::span<const core::Song> songs) {
@@ -272,6 +288,26 @@ core::Task<void> load_covers(Call& call, core::LookupRequest songs) {
   }
 }
 
+core::Task<void> load_gains(Call& call, std::vector<const core::Song*> songs, Listing listing) {
+  call.loudness.clear();
+  call.album_loudness.reset();
+  const auto tagged = std::erase_if(
+      songs, [](const core::Song* song) { return song->tags.replay_gain.track_gain.has_value(); });
+  if (!call.extended || songs.empty()) co_return;
+  auto found = co_await call.library().local_loudness(songs);
+  if (!found) co_return;  // the list is useful without gains
+  call.loudness = std::move(*found);
+  // A song outside any album is listed under a made-up one.
+  if (listing != Listing::kWholeAlbum || tagged > 0 || !songs.front()->album_id()) co_return;
+  std::vector<core::TrackLoudness> tracks;
+  for (const core::Song* song : songs) {
+    const auto track = call.loudness.find(song->id);
+    if (track == call.loudness.end()) co_return;
+    if (track->second) tracks.push_back({*track->second, song->properties.duration});
+  }
+  call.album_loudness = core::album_loudness(tracks);
+}
+
 void write_cover_of(Call& call, const core::SongId& song) {
   const auto cover = call.covers.find(song);
   call.out.set("coverArt",
@@ -306,7 +342,9 @@ void write_artist(Call& call, const core::Artist& artist, View view) {
   call.out.end();
 }
 
-void write_songs(Call& call, std::string_view name, std::span<const core::Song> songs) {
+core::Task<void> write_songs(Call& call, std::string_view name, std::span<const core::Song> songs,
+                             Listing listing) {
+  co_await load_gains(call, songs, std::identity(), listing);
   call.out.list(name);
   for (const auto& song : songs) {
     call.out.item();

@@ -3,17 +3,19 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/listeners/playlists.hpp"
 #include "core/song.hpp"
 #include "views/subsonic/call.hpp"
 
 /// Writes songs, albums and artists into a Subsonic response, so that all endpoints give them the same
-/// fields. Call load_covers() before writing artists or playlists.
+/// fields. Call load_covers() before writing artists or playlists, and load_gains() before write_song().
 namespace kadenza::views::subsonic {
 
 /// Albums and artists have one shape in the endpoints that browse by tag, and another in those by folder.
@@ -33,6 +35,17 @@ void write_cover_of(Call& call, const core::SongId& song);
 /// Names its collage, if it has a cover.
 void write_cover_of(Call& call, const core::PlaylistInfo& playlist);
 
+enum class Listing : std::uint8_t { kSongs, kWholeAlbum };
+/// Looks up what this node has measured for the songs without ReplayGain tags. Replaces the last result.
+core::Task<void> load_gains(Call& call, std::vector<const core::Song*> songs, Listing listing);
+template <class Items, class SongOf = std::identity>
+core::Task<void> load_gains(Call& call, const Items& items, SongOf song_of = {},
+                            Listing listing = Listing::kSongs) {
+  std::vector<const core::Song*> songs;
+  for (const auto& item : items) songs.push_back(&std::invoke(song_of, item));
+  return load_gains(call, std::move(songs), listing);
+}
+
 /// Changes with the picture, so that apps do not keep an old one.
 std::string cover_art_id(const std::string& item, const core::Digest& cover);
 /// Apps store downloads under the path, so names must not add or leave folders.
@@ -50,7 +63,8 @@ void write_star(Call& call, const core::ItemRef& item);
 void write_annotation(Call& call, const core::ItemRef& item);
 
 // These add a list to it.
-void write_songs(Call& call, std::string_view name, std::span<const core::Song> songs);
+core::Task<void> write_songs(Call& call, std::string_view name, std::span<const core::Song> songs,
+                             Listing listing = Listing::kSongs);
 core::Task<void> write_albums(Call& call, std::string_view name, std::span<const core::Album> albums,
                               View view);
 void write_artists(Call& call, std::string_view name, std::span<const core::Artist> artists, View view);

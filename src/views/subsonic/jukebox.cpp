@@ -142,6 +142,7 @@ Outcome write_jukebox_entries(Call& call, const std::vector<core::SessionEntry>&
   ids.reserve(entries.size());
   for (const auto& entry : entries) ids.push_back(entry.song);
   KADENZA_CO_TRY(const auto songs, co_await find_songs(call, std::move(ids)));
+  co_await load_gains(call, songs, &SongsById::value_type::second);
   call.out.list("entry");
   for (const auto& entry : entries) {
     call.out.item();

@@ -121,7 +121,7 @@ Outcome get_random_songs(Call& call) {
                         : random_playable(call, std::move(request), window.count);
   KADENZA_CO_TRY(const auto songs, co_await std::move(listing));
   call.out.object("randomSongs");
-  write_songs(call, "song", songs);
+  co_await write_songs(call, "song", songs);
   co_return core::Result<void>();
 }
 
@@ -132,7 +132,7 @@ Outcome get_songs_by_genre(Call& call) {
   KADENZA_CO_TRY(const auto window, requested_window(call, "count"));
   KADENZA_CO_TRY(const auto songs, co_await list_songs(call, std::move(request), window));
   call.out.object("songsByGenre");
-  write_songs(call, "song", songs);
+  co_await write_songs(call, "song", songs);
   co_return core::Result<void>();
 }
 
@@ -157,8 +157,12 @@ void stream_songs(Call& call, std::string_view name, std::vector<core::SongId> s
     core::LookupRequest page;
     while (next < ids.size() && page.songs.size() < kListSizeMax) page.songs.push_back(ids[next++]);
     KADENZA_CO_TRY(const auto found, co_await call.library().lookup(std::move(page), call.deadline()));
+    std::vector<const core::Song*> listed;
     for (const auto& song : found.songs) {
-      if (!song || !is_in_folders(call, *song)) continue;
+      if (song && is_in_folders(call, *song)) listed.push_back(&*song);
+    }
+    co_await load_gains(call, listed, Listing::kSongs);
+    for (const core::Song* song : listed) {
       call.out.item();
       write_song(call, *song);
       call.out.end();
@@ -193,7 +197,7 @@ Outcome get_starred(Call& call) {
   request.kind = core::ItemKind::kSong;
   KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));
   keep_in_folders(call, starred.songs);
-  write_songs(call, "song", starred.songs);
+  co_await write_songs(call, "song", starred.songs);
   co_return core::Result<void>();
 }
 
@@ -205,11 +209,12 @@ Outcome get_similar_songs(Call& call) {
   const core::RadioRequest radio{seed, count};
   KADENZA_CO_TRY(const auto songs, co_await call.recommendations().radio(audience, radio, call.deadline()));
   call.out.object(view == View::kTags ? "similarSongs2" : "similarSongs");
-  write_songs(call, "song", songs);
+  co_await write_songs(call, "song", songs);
   co_return core::Result<void>();
 }
 
-void write_matches(Call& call, const std::vector<core::SonicMatch>& matches) {
+core::Task<void> write_matches(Call& call, const std::vector<core::SonicMatch>& matches) {
+  co_await load_gains(call, matches, &core::SonicMatch::song);
   call.out.list("sonicMatch");
   for (const auto& match : matches) {
     call.out.item().set("similarity", match.similarity).object("entry");
@@ -223,7 +228,7 @@ Outcome get_sonic_similar_tracks(Call& call) {
   KADENZA_CO_TRY(const auto count, call.count("count", 10));
   KADENZA_CO_TRY(const auto matches,
                  co_await call.recommendations().sonic_neighbours(song, count, call.deadline()));
-  write_matches(call, matches);
+  co_await write_matches(call, matches);
   co_return core::Result<void>();
 }
 
@@ -233,7 +238,7 @@ Outcome find_sonic_path(Call& call) {
   KADENZA_CO_TRY(const auto count, call.count("count", 25));
   KADENZA_CO_TRY(const auto matches,
                  co_await call.recommendations().sonic_path(from, to, count, call.deadline()));
-  write_matches(call, matches);
+  co_await write_matches(call, matches);
   co_return core::Result<void>();
 }
 
@@ -251,7 +256,7 @@ Outcome get_top_songs(Call& call) {
   if (!songs && (songs.error().code != core::Errc::kNotFound || call.text("id")))
     co_return std::unexpected(songs.error());
   call.out.object("topSongs");
-  write_songs(call, "song", songs ? std::span(*songs) : std::span<const core::Song>());
+  co_await write_songs(call, "song", songs ? std::span(*songs) : std::span<const core::Song>());
   co_return core::Result<void>();
 }
 

@@ -148,6 +148,7 @@ void stream_entries(Call& call, std::vector<OpenDirectory> directories) {
     const auto rest = open.tree->own_entries(*open.directory).subspan(done);
     const auto page = rest.first(std::min<std::size_t>(rest.size(), kListSizeMax));
     KADENZA_CO_TRY(const auto songs, co_await songs_of(call.environment, page, call.deadline()));
+    co_await load_gains(call, songs, &EntrySongs::value_type::second);
     const auto parent = open.tree->id_of(*open.directory).text();
     for (const auto& found : songs) {
       call.out.item();

@@ -34,7 +34,8 @@ std::string reader_key(const Call& call, const core::PlaylistId& id) {
   return id.text() + call.who().key() + '/' + call.client().substr(0, core::kNameBytesMax);
 }
 
-void write_playlist(Call& call, const core::Playlist& playlist) {
+core::Task<void> write_playlist(Call& call, const core::Playlist& playlist) {
+  co_await load_gains(call, playlist.entries, &core::PlaylistEntry::song);
   std::vector<core::SongId> hidden;
   hidden.reserve(playlist.hidden.size());
   for (const auto& one : playlist.hidden) hidden.push_back(one.entry.named);
@@ -74,7 +75,7 @@ Outcome get_playlist(Call& call) {
   auto reading = call.wants_groups() ? call.listeners().playlist(call.who(), id, call.deadline())
                                      : call.listeners().ungrouped_playlist(call.who(), id, call.deadline());
   KADENZA_CO_TRY(const auto playlist, co_await std::move(reading));
-  write_playlist(call, playlist);
+  co_await write_playlist(call, playlist);
   co_return core::Result<void>();
 }
 
@@ -96,7 +97,7 @@ Outcome create_playlist(Call& call) {
   }
   auto own = co_await call.listeners().annotations(call.who(), call.deadline());
   KADENZA_CO_TRY_VOID(co_await call.annotate(std::move(own)));
-  write_playlist(call, playlist);
+  co_await write_playlist(call, playlist);
   co_return core::Result<void>();
 }
 

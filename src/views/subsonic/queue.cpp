@@ -17,6 +17,7 @@ template <bool by_index>
 Outcome get_play_queue(Call& call) {
   KADENZA_CO_TRY(const auto queue, co_await call.listeners().queue(call.who(), call.deadline()));
   KADENZA_CO_TRY(const auto songs, co_await find_songs(call, queue.songs));
+  co_await load_gains(call, songs, &SongsById::value_type::second);
   call.out.object(by_index ? "playQueueByIndex" : "playQueue").set("username", call.who().login());
   call.out.set("changed", queue.changed).set("changedBy", queue.client).list("entry");
   std::size_t written = 0;
@@ -72,6 +73,7 @@ Outcome get_bookmarks(Call& call) {
   ids.reserve(bookmarks.size());
   for (const auto& bookmark : bookmarks) ids.push_back(bookmark.song);
   KADENZA_CO_TRY(const auto songs, co_await find_songs(call, std::move(ids)));
+  co_await load_gains(call, songs, &SongsById::value_type::second);
   std::set<core::SongId> listed;
   call.out.object("bookmarks").list("bookmark");
   for (const auto& bookmark : bookmarks) {

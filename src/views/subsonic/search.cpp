@@ -136,7 +136,7 @@ Outcome search(Call& call) {
   co_await load_covers(call, hits.artists);
   write_artists(call, "artist", hits.artists, view);
   co_await write_albums(call, "album", hits.albums, view);
-  write_songs(call, "song", hits.songs);
+  co_await write_songs(call, "song", hits.songs);
   co_return core::Result<void>();
 }
 
@@ -152,7 +152,7 @@ Outcome search_songs(Call& call) {
   call.out.object("searchResult")
       .set("offset", windows.songs.offset)
       .set("totalHits", windows.songs.offset + hits.songs.size());
-  write_songs(call, "match", hits.songs);
+  co_await write_songs(call, "match", hits.songs);
   co_return core::Result<void>();
 }
 

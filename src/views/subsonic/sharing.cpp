@@ -43,7 +43,7 @@ Outcome write_shares(Call& call, std::vector<core::Share> shares) {
     if (share.expires) call.out.set("expires", *share.expires);
     if (share.last_visited) call.out.set("lastVisited", *share.last_visited);
     // A link whose content cannot be read is still listed, so that it can be deleted.
-    if (content) write_songs(call, "entry", content->songs);
+    if (content) co_await write_songs(call, "entry", content->songs);
     call.out.end();
   }
   co_return core::Result<void>();
