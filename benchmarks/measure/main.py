@@ -18,13 +18,13 @@ sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(R
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
-from measure import analysis, backup, backup_costs, backup_journey, finished, lyrics, radio  # noqa: E402
+from measure import analysis, backup, backup_costs, backup_journey, finished, latency, lyrics, radio  # noqa: E402
 from measure import (audio, cluster, cluster_search, datasets, documents, failover, folders, idle, machine,  # noqa: E402
                      manual, memory, million, nginx, overload, peers, personal, relay, release, repair, reupload, search,
                      slow_links, smoke, streaming, subsonic_api, table, together, transcode, upload, web)
 
 GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "login": audio.login_rows, "search": search.rows,
-          "lyrics": lyrics.rows,
+          "lyrics": lyrics.rows, "latency": latency.rows,
           "release": release.rows, "analysis": analysis.rows, "lists": search.list_rows, "peers": peers.rows,
           "million": million.rows, "upload": upload.small_rows, "large": upload.large_rows, "idle": memory.idle_rows,
           "listeners": memory.listener_rows, "web": web.rows, "cluster": cluster.rows,
@@ -156,7 +156,7 @@ def measure_group(bench, name, rows, timeout):
 def measure(chosen, scratch, arguments):
     """Returns the rows by group, and the names of the groups that failed."""
     cache, music = arguments.cache, None
-    if not all(name.startswith("backup") for name in chosen):  # those write their own files
+    if not all(name.startswith(("backup", "latency")) for name in chosen):  # those write their own files
         say("preparing the library (made once, then kept)")
         music = library.make(cache / "library")
         if arguments.smoke:
@@ -205,6 +205,7 @@ def parse_arguments():
 def main():
     arguments = parse_arguments()
     backup.SCALE = 0.002 if arguments.smoke else arguments.scale
+    latency.SMOKE = arguments.smoke
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that what was started ends, too
     signal.signal(signal.SIGALRM, on_timeout)
     urllib3.disable_warnings()
