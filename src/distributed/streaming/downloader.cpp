@@ -118,15 +118,15 @@ core::Task<std::optional<Chunk>> Downloader::read_cached(std::shared_ptr<const c
                                                          core::ByteRange range) {
   const auto song = find_cached(*parts_.cache, record->song);
   if (!song || !song->holds(range)) co_return std::nullopt;
-  auto bytes = co_await core::run_on(parts_.blocking, [this, song, range] {
+  auto read = co_await core::run_on(parts_.blocking, [this, song, range] {
     auto bytes = services::blobs::read_range(song->file()->get(), range);
     if (bytes && !verify_chunks(*song->record(), range.offset, *bytes))
       bytes = core::fail(core::Errc::kCorrupted);
     if (!bytes) parts_.cache->remove(song->record()->song.id, song->record()->song.audio);
     return bytes;
   });
-  if (!bytes) co_return std::nullopt;
-  const auto buffer = std::make_shared<const std::vector<std::uint8_t>>(std::move(*bytes));
+  if (!read) co_return std::nullopt;
+  const auto buffer = std::make_shared<const std::vector<std::uint8_t>>(std::move(*read));
   co_return Chunk{range.offset / core::kChunkBytes, buffer, *buffer};
 }
 

@@ -90,10 +90,9 @@ Task<Result<FileFacts>> GroupImport::facts_of(const SeenFile& file, bool audio) 
 
 Task<bool> GroupImport::read() {
   const auto settled = co_await core::run_on(context_.disk, [this] {
-    std::vector<bool> settled(files_.size(), true);
-    for (std::size_t i = 0; i < audio_; ++i)
-      settled[i] = !files_[i].changed || scan_.is_settled(files_[i].seen);
-    return settled;
+    std::vector<bool> each(files_.size(), true);
+    for (std::size_t i = 0; i < audio_; ++i) each[i] = !files_[i].changed || scan_.is_settled(files_[i].seen);
+    return each;
   });
   bool only_unsettled = false;
   for (std::size_t i = 0; i < audio_; ++i) {

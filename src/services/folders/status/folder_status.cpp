@@ -120,13 +120,13 @@ Task<PathSet> merely_ignored(const FolderState& folder, const CoverageCounter::L
   const auto found = co_await core::run_on(folder.context.blocking, [&] {
     return unless_hung(folder.settings.path + "/.", kMountTimeout,
                        [root = std::filesystem::path(folder.settings.path), paths] {
-                         PathSet found;
+                         PathSet existing;
                          std::error_code error;
                          if (std::filesystem::is_empty(root, error) || error) return paths;
                          for (const std::string& path : paths) {
-                           if (std::filesystem::exists(root / path, error) || error) found.insert(path);
+                           if (std::filesystem::exists(root / path, error) || error) existing.insert(path);
                          }
-                         return found;
+                         return existing;
                        });
   });
   co_return found.value_or(paths);
