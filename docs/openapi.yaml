@@ -191,9 +191,11 @@ paths:
         - { $ref: "#/components/parameters/access_token" }
         - { name: download, in: query, description: 1 = to be saved under a file name., schema: { type: string, enum: ["0", "1"] } }
         - { name: v, in: query, description: The song's audio_hash. With it the response may be cached for a year., schema: { type: string } }
+        - { $ref: "#/components/parameters/at_ms" }
+        - { $ref: "#/components/parameters/at_byte" }
       responses:
-        "200": { description: The whole file., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
-        "206": { description: The range., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
+        "200": { description: "The whole file, or a segment.", content: &audio_or_segment { "audio/*": { schema: { type: string, contentEncoding: binary } }, application/vnd.kadenza.segment: { schema: { type: string, contentEncoding: binary } } } }
+        "206": { description: The range., content: *audio_or_segment }
         "304": { description: Unchanged. }
         "412": { $ref: "#/components/responses/Problem" }
         "416": { $ref: "#/components/responses/Problem" }
@@ -733,7 +735,7 @@ paths:
   /api/v1/songs/{id}/transcode:
     get:
       summary: A song in another format
-      description: Streamed while it is encoded. Once cached it has a length, a strong entity tag and ranges.
+      description: Streamed while it is encoded. An MP3 always has a length, a strong entity tag and ranges; other formats have them once cached.
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/access_token" }
@@ -742,7 +744,7 @@ paths:
         - { name: offset_ms, in: query, description: Where in the song to start., schema: { type: integer, minimum: 0 } }
       responses:
         "200": { description: The whole transcode., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
-        "206": { description: A range of a cached transcode., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
+        "206": { description: A range of an MP3 or of a cached transcode., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
         "304": { description: Unchanged. }
         "429": { $ref: "#/components/responses/Problem" }
         default: { $ref: "#/components/responses/Problem" }
@@ -1766,8 +1768,10 @@ paths:
         - { $ref: "#/components/parameters/token" }
         - { name: download, in: query, description: "1 = as a download.", schema: { type: string } }
         - { name: v, in: query, description: "The hash of the audio or cover; makes the answer cacheable.", schema: { type: string } }
+        - { $ref: "#/components/parameters/at_ms" }
+        - { $ref: "#/components/parameters/at_byte" }
       responses:
-        "200": { description: "As /api/v1/songs/{id}/audio, with ranges.", content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
+        "200": { description: "As /api/v1/songs/{id}/audio, with ranges.", content: *audio_or_segment }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/shared/songs/{id}/cover:
     get:
@@ -1909,6 +1913,8 @@ components:
   securitySchemes:
     bearer: { type: http, scheme: bearer }
   parameters:
+    at_ms: { name: at_ms, in: query, description: "Returns a segment (reference/segments.md) that starts at or just before this time. 404 if the song has no seek table.", schema: { type: integer, minimum: 0 } }
+    at_byte: { name: at_byte, in: query, description: "Returns the segment that follows the one whose `next` this is.", schema: { type: integer, minimum: 0 } }
     limit: { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 500, default: 50 } }
     cursor: { name: cursor, in: query, description: "`next` of the page before.", schema: { type: string } }
     start: { name: start, in: query, description: "Begin at the first item that does not sort before this text, ignoring case and accents; up to 64 bytes. Alphabetical orders only. A cursor overrides it.", schema: { type: string, maxLength: 64 } }
@@ -2814,7 +2820,7 @@ components:
           type: [object, "null"]
           required: [integrated_lufs, true_peak, range_lu, track_gain_db]
           properties:
-            integrated_lufs: { type: number }
+            integrated_lufs: { type: number, description: A mono song counts as played on two speakers. }
             true_peak: { type: number }
             range_lu: { type: number }
             track_gain_db: { type: number }

@@ -11,6 +11,7 @@ export default defineConfig({
   test: {
     include: ['tests/e2e/**/*.test.ts'],
     environment: 'node',
+    env: { KADENZA_TEST_TIMEOUT_SCALE: '3' },
     pool: 'forks',
     maxWorkers: 2,
     testTimeout: 420_000,

@@ -229,7 +229,7 @@ Result<void> Music::Parts::open_member() {
   open_search();
   analysis = std::make_unique<SharedAnalysis>(
       SharedAnalysis::Parts{options.local.analyser(), member->directory(), options.cluster.peers(), clock,
-                            [this] { return member->settings(); }});
+                            [this] { return member->settings(); }, *member->remote_songs()});
   analysis->serve(options.cluster.handlers());
   sounds = std::make_unique<SoundExchange>(
       SoundExchange::Parts{options.local.analyser().sounds(), options.cluster.peers(),

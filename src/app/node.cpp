@@ -69,6 +69,7 @@
 #include "services/folders/restore/restore_state.hpp"
 #include "services/formats/song_limits.hpp"
 #include "services/library/analyser.hpp"
+#include "services/library/analysis/seek_table_store.hpp"
 #include "services/library/holds/ownership.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/scrub/local_scrub.hpp"
@@ -681,6 +682,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
       services::transcoding::SandboxTranscoder::Options{.library = everything,
                                                         .media = library->media(),
                                                         .clock = clock,
+                                                        .strand = asio::make_strand(io),
                                                         .blocking = blocking.get_executor(),
                                                         .cache_folder = options.data / "transcodes",
                                                         .cache_bytes = options.transcode_cache,
@@ -692,6 +694,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   dependencies.metadata = &metadata->lookups();
   dependencies.sessions = &personal_data->sessions();
   dependencies.transcoder = transcoder.get();
+  dependencies.seek_tables = &library->analyser().seek_tables();
   has_transcoder = true;
   dependencies.users = users.get();
   if (cluster) {
@@ -809,6 +812,7 @@ void Node::stop() {
   // Before the server, which would wait for the long polls.
   if (parts.personal_data) parts.wait_for(parts.personal_data->sessions().stop());
   if (parts.http) parts.wait_for(parts.http->stop());
+  if (parts.transcoder) parts.wait_for(parts.transcoder->stop());
   if (parts.problems) parts.wait_for(parts.problems->stop());
   if (parts.notices) parts.wait_for(parts.notices->stop());
   if (parts.scrobbling) parts.wait_for(parts.scrobbling->stop());

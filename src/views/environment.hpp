@@ -33,6 +33,7 @@ class MusicFilter;
 class Recommendations;
 class ListeningSessions;
 class Scrobbling;
+class SeekTables;
 class Transcoder;
 class Users;
 }  // namespace kadenza::core
@@ -63,6 +64,7 @@ struct Environment {
   core::Recommendations* recommendations = nullptr;  ///< set with `listeners`
   core::MusicFilter* filter = nullptr;               ///< may be null
   core::Transcoder* transcoder;                      ///< likewise
+  core::SeekTables* seek_tables;                     ///< likewise
   /// As in HttpDependencies.
   std::function<core::Task<core::Result<std::string>>(
       std::string name, std::optional<std::string> friend_name, std::chrono::seconds)>

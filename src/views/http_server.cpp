@@ -78,6 +78,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .recommendations = dependencies.recommendations,
                     .filter = dependencies.filter,
                     .transcoder = dependencies.transcoder,
+                    .seek_tables = dependencies.seek_tables,
                     .invite_node = std::move(dependencies.invite_node),
                     .ingest = dependencies.ingest,
                     .write_check = std::move(dependencies.check_writable),

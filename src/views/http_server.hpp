@@ -34,6 +34,7 @@ class MusicFilter;
 class Recommendations;
 class ListeningSessions;
 class Scrobbling;
+class SeekTables;
 class Transcoder;
 class Users;
 }  // namespace kadenza::core
@@ -68,6 +69,7 @@ struct HttpDependencies {
   core::Recommendations* recommendations = nullptr;  ///< needed with `listeners`
   core::MusicFilter* filter = nullptr;               ///< null = all music is shown
   core::Transcoder* transcoder = nullptr;            ///< null = no transcoding
+  core::SeekTables* seek_tables = nullptr;           ///< null = no song has one
   /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
   std::function<core::Task<core::Result<std::string>>(
       std::string name, std::optional<std::string> friend_name, std::chrono::seconds)>

@@ -54,7 +54,11 @@ std::vector<Route> library_routes() {
         "encoding", "update", "restore", "replace"}},
       {verb::get, "/api/v1/audio/{hash}", kUploader, get_uploaded, {"title", "artist", "album"}},
       {verb::get, "/api/v1/songs/{id}", kLogIn, get_song, {}},
-      {verb::get, "/api/v1/songs/{id}/audio", kLogIn, get_audio, {"access_token", "download", "v"}},
+      {verb::get,
+       "/api/v1/songs/{id}/audio",
+       kLogIn,
+       get_audio,
+       {"access_token", "download", "v", "at_ms", "at_byte"}},
       {verb::get, "/api/v1/songs/{id}/cover", kLogIn, get_cover, {"access_token", "size", "v"}},
       {verb::get, "/api/v1/songs/{id}/waveform", kLogIn, get_waveform, {}},
 

@@ -9,6 +9,7 @@
 #include "core/grouped_search.hpp"
 #include "views/answer.hpp"
 #include "views/attachment.hpp"
+#include "views/audio_segment.hpp"
 #include "views/fetched_metadata.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
@@ -30,11 +31,15 @@ Conditions conditions_of(const Request& request) {
 }
 
 /// Audio and covers can be replaced, so only a URL that names their hash in `v` is immutable.
-void add_validators(Response& response, const Request& request, const Validators& validators) {
-  const auto hash = std::string_view(validators.etag).substr(1, core::Digest::kTextLength);
+void add_cache_control(Response& response, const Request& request, std::string_view hash) {
   const bool immutable = request.parameter("v") == hash;
-  response.add("ETag", validators.etag).add("Last-Modified", http_date(validators.last_modified));
   response.add("Cache-Control", immutable ? "private, max-age=31536000, immutable" : "private, no-cache");
+}
+
+void add_validators(Response& response, const Request& request, const Validators& validators) {
+  response.add("ETag", validators.etag).add("Last-Modified", http_date(validators.last_modified));
+  add_cache_control(response, request,
+                    std::string_view(validators.etag).substr(1, core::Digest::kTextLength));
 }
 
 /// An old copy must not pass for current after a correction.
@@ -74,43 +79,67 @@ Response audio_head(const Request& request, const core::Song& song, const Valida
   return response;
 }
 
-Response unsatisfiable(const core::Song& song) {
+Response unsatisfiable(std::uint64_t size) {
   auto response = problem(http::status::range_not_satisfiable, "range_not_satisfiable",
-                          fmt::format("The range is outside the song's {} bytes.", song.size));
+                          fmt::format("The range is outside the song's {} bytes.", size));
   return std::move(
-      response.add("Content-Range", fmt::format("bytes */{}", song.size)).add("Accept-Ranges", "bytes"));
+      response.add("Content-Range", fmt::format("bytes */{}", size)).add("Accept-Ranges", "bytes"));
 }
 
 /// The answer to a request for a song's audio, and what part of the audio belongs to it, if any.
 struct AudioAnswer {
   Response response;
   std::optional<core::ByteRange> range;
+  std::string prefix = {};  ///< precedes the audio
 };
 
-AudioAnswer without_audio(const Request& request, const core::Song& song) {
-  const auto conditions = conditions_of(request);
-  const Validators validators{'"' + song.audio.text() + '"', last_modified(song)};
-  if (auto response = settled(request, validators)) return {std::move(*response), {}};
-
+/// Applies the request's Range to a body of `prefix` and then `audio`.
+AudioAnswer with_range(const Request& request, const Validators& validators, Response response,
+                       std::string_view prefix, core::ByteRange audio) {
+  const std::uint64_t size = prefix.size() + audio.length;
   RangeAnswer wanted;
   const auto range_field = request.field(http::field::range);
-  if (range_field && request.method == http::verb::get && range_applies(conditions, validators))
-    wanted = select_range(*range_field, song.size);
-  if (wanted.kind == RangeAnswer::Kind::kUnsatisfiable) return {unsatisfiable(song), {}};
+  if (range_field && request.method == http::verb::get && range_applies(conditions_of(request), validators))
+    wanted = select_range(*range_field, size);
+  if (wanted.kind == RangeAnswer::Kind::kUnsatisfiable) return {unsatisfiable(size), {}};
 
-  AudioAnswer answer{audio_head(request, song, validators), core::ByteRange{0, song.size}};
+  core::ByteRange part{0, size};
   if (wanted.kind == RangeAnswer::Kind::kPart) {
-    answer.range = wanted.range;
-    answer.response.status = http::status::partial_content;
-    answer.response.add("Content-Range",
-                        fmt::format(FMT_COMPILE("bytes {}-{}/{}"), wanted.range.offset,
-                                    wanted.range.offset + wanted.range.length - 1, song.size));
+    part = wanted.range;
+    response.status = http::status::partial_content;
+    response.add("Content-Range", fmt::format(FMT_COMPILE("bytes {}-{}/{}"), part.offset,
+                                              part.offset + part.length - 1, size));
   }
   if (request.method == http::verb::head) {
-    answer.response.body = StreamBody{nullptr, answer.range->length};
-    answer.range.reset();
+    response.body = StreamBody{nullptr, part.length};
+    return {std::move(response), {}};
   }
-  return answer;
+  const std::uint64_t skipped = std::min<std::uint64_t>(part.offset, prefix.size());
+  std::string text(prefix.substr(skipped, part.length));
+  if (!text.empty() && text.size() == part.length) {
+    response.body = std::move(text);
+    return {std::move(response), {}};
+  }
+  const core::ByteRange rest{audio.offset + part.offset - skipped, part.length - text.size()};
+  return {std::move(response), rest, std::move(text)};
+}
+
+AudioAnswer without_audio(const Request& request, const core::Song& song) {
+  const Validators validators{'"' + song.audio.text() + '"', last_modified(song)};
+  if (auto response = settled(request, validators)) return {std::move(*response), {}};
+  return with_range(request, validators, audio_head(request, song, validators), {}, {0, song.size});
+}
+
+core::Task<AudioAnswer> segment_without_audio(Environment& environment, const Request& request,
+                                              const core::Song& song) {
+  const auto segment = co_await audio_segment(environment, request, song);
+  if (!segment) co_return AudioAnswer{problem(segment.error()), {}};
+  Response response;
+  response.add("Content-Type", AudioSegment::kContentType)
+      .add("Accept-Ranges", "bytes")
+      .add("ETag", segment->etag);
+  add_cache_control(response, request, song.audio.text());
+  co_return with_range(request, {segment->etag, {}}, std::move(response), segment->head, segment->audio);
 }
 
 core::Task<Response> picture_response(Environment& environment, Request& request,
@@ -144,11 +173,17 @@ core::Task<Response> get_audio(Environment& environment, Request& request) {
   if (!id) co_return problem(id.error());
   const auto song = co_await environment.library.song(*id, request.deadline);
   if (!song) co_return problem(song.error());
-  auto [response, range] = without_audio(request, *song);
+  AudioAnswer answer;
+  if (request.parameter("at_ms") || request.parameter("at_byte")) {
+    answer = co_await segment_without_audio(environment, request, *song);
+  } else {
+    answer = without_audio(request, *song);
+  }
+  auto& [response, range, prefix] = answer;
   if (!range) co_return std::move(response);
   auto stream = co_await environment.library.open(*id, song->audio, *range, request.deadline);
   if (!stream) co_return problem(stream.error());
-  StreamBody body{std::move(*stream), range->length};
+  StreamBody body{std::move(*stream), prefix.size() + range->length};
   if (!body.stream->file()) {
     // Once the head is sent, an error can only break the connection and names no cause.
     constexpr std::uint64_t kFirstBytes = 4096;
@@ -158,6 +193,7 @@ core::Task<Response> get_audio(Environment& environment, Request& request) {
     if (!got) co_return problem(got.error());
     body.first.resize(*got);
   }
+  body.first.insert(body.first.begin(), prefix.begin(), prefix.end());
   response.body = std::move(body);
   co_return std::move(response);
 }

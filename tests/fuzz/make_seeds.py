@@ -183,6 +183,7 @@ def samples():
 def worker_replies():
     yield b"\0\1" + struct.pack("<3dI?I", -14, 0.9, 6, 0, False, 120) + bytes(range(120))
     yield (struct.pack("<I", 4) + b"tile") * 4
+    yield bytes([1, 100, 2, 10, 120, 90, 50, 2, 1, 2, 2, 50, 0, 10, 60, 3, 20, 11, 50])  # a seek table
 
 
 def catalogue_rows():

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Hosts whose clocks are wrong, and later corrected."""
 import json
+import subprocess
 import time
 
-from kadenza import wait_until
+from kadenza import BINARY, wait_until
 from machines import (PASSWORD, check_shared, first_node, form_cluster, logs_in, next_node, operate, root_of, trusts,
                       wait_connected, warnings)
 
@@ -82,3 +83,9 @@ def test_certificates_issued_in_the_future_are_replaced(hosts):
     host.set_clock(0)
     wait_until(lambda: trusts(host, root, host.addresses[0]), "HTTPS recovers", 60)
     wait_connected([first, next_node(hosts.host(lan), first).start()])
+
+
+def test_timed_waits_can_follow_the_monotonic_clock():
+    """Without this function, std::condition_variable waits by the wall clock. A test cannot set the kernel's."""
+    imports = subprocess.run(["nm", "--dynamic", "--undefined-only", BINARY], check=True, capture_output=True, text=True)
+    assert "pthread_cond_clockwait" in imports.stdout

@@ -98,7 +98,7 @@ def stored_files(node):
     """All files of the data folder but the databases' own temporary ones, and those that background work creates."""
     return {str(path) for path in node.data_files()
             if not path.name.endswith(("-wal", "-shm", "-journal")) and "search" not in str(path)
-            and not path.name.startswith(("scrub", "analysis.db", "sound-", "problems.json"))}
+            and not path.name.startswith(("scrub", "analysis.db", "seek.db", "sound-", "problems.json"))}
 
 
 def test_a_head_that_never_ends_is_cut_off(node):

@@ -9,6 +9,8 @@ interface Stored {
   volume: number;
   muted: boolean;
   levelling: boolean;
+  /** Apart, because it is off there until the listener asks for it. */
+  levellingOnIos: boolean;
   autoplay: boolean;
   crossfadeS: number;
   quality: Quality;
@@ -17,8 +19,13 @@ interface Stored {
 
 const key = 'kadenza.preferences';
 const defaults: Stored = {
-  language: null, theme: 'auto', volume: 1, muted: false, levelling: true, autoplay: true, crossfadeS: 0, quality: 'auto', qualityOnMobileOnly: false,
+  language: null, theme: 'auto', volume: 1, muted: false, levelling: true, levellingOnIos: false, autoplay: true, crossfadeS: 0, quality: 'auto', qualityOnMobileOnly: false,
 };
+
+/** Safari, and every browser on iOS. */
+export const isWebKit = (): boolean => globalThis.navigator?.vendor?.startsWith('Apple') ?? false;
+/** An iPad calls itself a Mac, but no Mac has a touch screen. */
+export const isIos = (): boolean => isWebKit() && navigator.maxTouchPoints > 0;
 
 /** What this browser's listener chose. */
 class Preferences {
@@ -81,10 +88,10 @@ class Preferences {
     this.#keep({ crossfadeS });
   }
   get levelling() {
-    return this.#stored.levelling;
+    return isIos() ? this.#stored.levellingOnIos : this.#stored.levelling;
   }
   set levelling(levelling: boolean) {
-    this.#keep({ levelling });
+    this.#keep(isIos() ? { levellingOnIos: levelling } : { levelling });
   }
 
   #keep(changes: Partial<Stored>): void {

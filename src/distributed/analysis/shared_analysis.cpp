@@ -4,15 +4,20 @@
 #include <chrono>
 #include <cmath>
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "analysis.pb.h"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/placement/partition.hpp"
 #include "services/catalogue/song_codec.hpp"
+#include "services/library/analysis/seek_table_store.hpp"
 
 KADENZA_METHOD(kadenza::v1::AnalysisRequest, kadenza::v1::AnalysisReply, "/kadenza.v1.Analysis/Get");
 KADENZA_METHOD(kadenza::v1::SoundRequest, kadenza::v1::SoundReply, "/kadenza.v1.Analysis/Sound");
+KADENZA_METHOD(kadenza::v1::SeekTableRequest, kadenza::v1::SeekTableReply, "/kadenza.v1.Analysis/SeekTable");
 
 namespace kadenza::distributed {
 namespace {
@@ -86,9 +91,43 @@ core::Task<core::Result<v1::SoundReply>> serve_sound(services::library::Analyser
   co_return reply;
 }
 
+core::Task<core::Result<v1::SeekTableReply>> serve_seek_table(services::library::Analyser& analyser,
+                                                              v1::SeekTableRequest request,
+                                                              core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto song, messages::id_from<core::SongId>(request.song()));
+  KADENZA_CO_TRY(const auto audio, messages::id_from<core::Digest>(request.audio()));
+  const auto table = co_await analyser.seek_tables().own(song, audio, deadline);
+  if (!table && table.error().code != core::Errc::kUnsupportedMedia) co_return std::unexpected(table.error());
+  v1::SeekTableReply reply;
+  if (table) reply.mutable_table()->assign_range(table->encode());
+  co_return reply;
+}
+
+core::Task<core::Result<std::string>> ask_for_seek_table(peers::Peers& peers, v1::SeekTableRequest request,
+                                                         kademlia::Contact node, core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto reply, co_await peers::call(peers, node, std::move(request), deadline));
+  co_return reply.table();
+}
+
 }  // namespace
 
+core::Task<std::optional<core::SeekTable>> SharedAnalysis::seek_table(const core::Song& song,
+                                                                      core::Deadline deadline) {
+  v1::SeekTableRequest request;
+  request.set_song(messages::bytes_of(song.id));
+  request.set_audio(messages::bytes_of(song.audio));
+  const auto encoded = co_await parts_.remote_songs.call_any(
+      song.id, std::bind_front(ask_for_seek_table, std::ref(parts_.peers), request), deadline);
+  if (!encoded) co_return std::nullopt;
+  co_return core::SeekTable::decode(std::vector<std::uint8_t>(encoded->begin(), encoded->end()));
+}
+
 void SharedAnalysis::serve(peers::Handlers& handlers) {
+  handlers.add<v1::SeekTableRequest>([this](const peers::Caller& caller, v1::SeekTableRequest wanted) {
+    // Earlier than the caller, whose timeout would cancel the call before the work is put off.
+    const core::Deadline deadline = parts_.clock.now() + (caller.deadline - parts_.clock.now()) / 4 * 3;
+    return serve_seek_table(parts_.analyser, std::move(wanted), deadline);
+  });
   handlers.add<v1::SoundRequest>([this](const peers::Caller&, v1::SoundRequest wanted) {
     return serve_sound(parts_.analyser, std::move(wanted));
   });

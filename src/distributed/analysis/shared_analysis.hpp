@@ -11,6 +11,7 @@
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/directory.hpp"
+#include "distributed/streaming/remote_songs.hpp"
 #include "services/library/analyser.hpp"
 #include "services/library/analysis/analysis_peers.hpp"
 
@@ -28,6 +29,7 @@ class SharedAnalysis final : public services::library::AnalysisPeers {
     peers::Peers& peers;  ///< not observed by the directory: a slow decode does not make a node silent
     const core::Clock& clock;
     std::function<cluster::Settings()> settings;
+    streaming::RemoteSongs& remote_songs;
   };
   explicit SharedAnalysis(Parts parts) : parts_(std::move(parts)) {}
 
@@ -37,6 +39,8 @@ class SharedAnalysis final : public services::library::AnalysisPeers {
   core::Task<std::optional<core::DerivedFacts>> find(const core::Song& song,
                                                      std::optional<core::Digest> recording) override;
   core::Task<std::optional<core::SoundVector>> sound(const core::Song& song) override;
+  core::Task<std::optional<core::SeekTable>> seek_table(const core::Song& song,
+                                                        core::Deadline deadline) override;
 
  private:
   /// In the order of their turns; may include this node.

@@ -496,6 +496,12 @@ core::Task<Result<core::Image>> RemoteSongs::ask_for_cover(core::SongId id, core
   co_return image;
 }
 
+core::Task<Result<std::string>> RemoteSongs::call_any(core::SongId id, Call call, core::Deadline deadline) {
+  co_return co_await ask_any<std::string>(
+      id, deadline,
+      [call = std::move(call)](const Source& source, core::Deadline by) { return call(source.contact, by); });
+}
+
 core::Task<Result<core::DerivedFacts>> RemoteSongs::facts(core::SongId id, core::Deadline deadline) {
   co_return co_await ask_any<core::DerivedFacts>(id, deadline,
                                                  [this, id](const Source& source, core::Deadline by) {

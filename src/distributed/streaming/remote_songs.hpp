@@ -74,6 +74,10 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   core::Task<core::Result<core::Image>> cover(core::SongId id, core::Digest cover, core::Deadline deadline);
   core::Task<core::Result<core::DerivedFacts>> facts(core::SongId id, core::Deadline deadline);
 
+  using Call = std::function<core::Task<core::Result<std::string>>(kademlia::Contact, core::Deadline)>;
+  /// The first success of `call`, which goes to the song's sources like a request for its facts.
+  core::Task<core::Result<std::string>> call_any(core::SongId id, Call call, core::Deadline deadline);
+
   /// The nodes that may have the song: its replicas, the quickest first, then the others in the order in
   /// which they would stand in.
   core::Task<std::vector<Source>> sources(core::SongId id, core::Deadline deadline);

@@ -22,7 +22,7 @@ kadenza_library(kadenza_services_library
           local_library.cpp local_references.cpp local_rows.cpp local_search.cpp
           local_song_store.cpp local_upload.cpp record_sidecars.cpp record_writer.cpp short_calls.cpp
           recovery/database_file.cpp recovery/orphans.cpp recovery/recovery.cpp
-          analysis/analysis_cache.cpp analysis/derived_database.cpp analysis/recording_key.cpp analysis/sound_store.cpp
+          analysis/analysis_cache.cpp analysis/derived_database.cpp analysis/recording_key.cpp analysis/seek_table_store.cpp analysis/sound_store.cpp
           scrub/local_scrub.cpp
   LINK kadenza_core kadenza_services_blobs kadenza_services_catalogue kadenza_services_copies kadenza_services_documents kadenza_services_media
        kadenza_services_editing kadenza_services_scrub kadenza_services_search kadenza_proto_sidecar)

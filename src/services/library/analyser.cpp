@@ -7,6 +7,7 @@
 #include <exception>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/cancellation_signal.hpp>
@@ -35,6 +36,7 @@
 #include "services/library/analysis/analysis_cache.hpp"
 #include "services/library/analysis/analysis_peers.hpp"
 #include "services/library/analysis/recording_key.hpp"
+#include "services/library/analysis/seek_table_store.hpp"
 #include "services/library/analysis/sound_store.hpp"
 #include "services/media/media_service.hpp"
 
@@ -97,6 +99,7 @@ struct Analyser::State {
   core::Task<std::optional<core::DerivedFacts>> cached(std::optional<core::Digest> recording);
   core::Task<Outcome> store(const core::Song& song, const core::DerivedFacts& facts);
   core::Task<void> wait_until(SteadyClock::time_point when);
+  void wake();
   core::Task<void> step_aside();
   core::Result<std::vector<core::SongId>> next_batch();
   core::Result<void> scan_for_backlog();
@@ -107,6 +110,12 @@ struct Analyser::State {
   /// The recording keys that scans have found, by the hash of the file.
   core::LruCache<core::Digest, std::pair<blobs::FileVersion, core::Digest>> scanned{kScannedFilesMax};
   std::atomic<AnalysisPeers*> peers = nullptr;
+  SeekTableStore seek_tables{parts, peers, [this](core::SongId id) {
+                               asio::post(strand, [this, id] {
+                                 unindexed.insert(id);
+                                 wake();
+                               });
+                             }};
   core::Semaphore computing{1, kWaitingAnalysesMax};
   std::atomic<bool> stopping = false;
   std::atomic<SteadyClock::time_point> last_arrival{SteadyClock::time_point::min()};
@@ -126,6 +135,7 @@ struct Analyser::State {
   asio::steady_timer wakeup;
   asio::steady_timer ended;  // cancelled when run() has returned
   asio::cancellation_signal cancel;
+  std::set<core::SongId> unindexed;  // too long to get a seek table while a listener waits
   bool running = false;
   bool notified = false;
   bool idle = false;  // the queue was empty; otherwise news do not shorten a pause after a failure
@@ -158,6 +168,8 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
   skipped = outcome == Outcome::kFileUnavailable;
   failed = failed || outcome == Outcome::kFailed;
   if (outcome != Outcome::kDone) co_return false;
+  if (stored->song.properties.duration > kCachedDurationMin && !stopping)
+    (void)co_await seek_tables.own(id, std::nullopt, core::Deadline::max());
   co_return co_await add_sound(stored->song);
 }
 
@@ -362,6 +374,9 @@ core::Task<void> Analyser::State::run() {
   }
   while (!stopping) {
     notified = false;
+    for (const auto id : std::exchange(unindexed, {})) {
+      if (!stopping) (void)co_await seek_tables.own(id, std::nullopt, core::Deadline::max());
+    }
     const auto ids = co_await core::run_on(parts.blocking, [this] { return next_batch(); });
     if (!ids) {
       co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
@@ -441,11 +456,17 @@ SoundStore& Analyser::sounds() {
   return state_->sounds;
 }
 
+SeekTableStore& Analyser::seek_tables() {
+  return state_->seek_tables;
+}
+
+void Analyser::State::wake() {
+  notified = true;
+  if (idle) wakeup.cancel();
+}
+
 void Analyser::notify() {
-  asio::post(state_->strand, [state = state_] {
-    state->notified = true;
-    if (state->idle) state->wakeup.cancel();
-  });
+  asio::post(state_->strand, [state = state_] { state->wake(); });
 }
 
 core::Task<bool> Analyser::is_idle() {

@@ -28,6 +28,7 @@ struct Probe;
 namespace kadenza::services::library {
 
 class AnalysisPeers;
+class SeekTableStore;
 class SoundStore;
 
 /// Works through the songs without derived facts (loudness, waveform, damage), one after the other and
@@ -69,6 +70,8 @@ class Analyser {
   core::Task<std::optional<core::SoundVector>> serve_sound(core::SoundKey key,
                                                            std::optional<core::SongId> compute);
   SoundStore& sounds();
+  /// A new song gets its table with its analysis.
+  SeekTableStore& seek_tables();
   /// New songs are waiting.
   void notify();
   /// Whether nothing is queued, apart from songs that wait for a retry.

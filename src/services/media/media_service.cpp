@@ -246,6 +246,11 @@ core::Task<core::Result<core::Analysis>> MediaService::analyse(int file, core::D
   co_return co_await impl_->judged(std::move(facts), JobKind::kAnalyse, deadline);
 }
 
+core::Task<core::Result<core::SeekTable>> MediaService::seek_table(int file, core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kSeekTable, file, {}, 0, deadline));
+  co_return co_await impl_->judged(decode_seek_table(body), JobKind::kProbe, deadline);
+}
+
 core::Task<core::Result<void>> MediaService::verify(int file, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kVerify, file, {}, 0, deadline));
   auto facts = decode_facts(body);

@@ -15,6 +15,7 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/music_library.hpp"
+#include "core/seek_table.hpp"
 #include "core/song.hpp"
 #include "core/sound.hpp"
 #include "core/task.hpp"
@@ -91,6 +92,9 @@ class MediaService {
   /// Decodes a stored file whole, at low priority: loudness, waveform, and whether it is damaged
   /// (which is a fact, not an error).
   core::Task<core::Result<core::Analysis>> analyse(int file, core::Deadline deadline);
+
+  /// Demuxes a stored file. kUnsupportedMedia if it can have no table.
+  core::Task<core::Result<core::SeekTable>> seek_table(int file, core::Deadline deadline);
 
   /// Decodes a file whole, and a FLAC against the MD5 in its header. Shares the slots of cut().
   core::Task<core::Result<void>> verify(int file, core::Deadline deadline);

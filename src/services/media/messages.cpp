@@ -419,6 +419,21 @@ core::Result<core::Analysis> decode_facts(std::span<const std::uint8_t> body) {
   });
 }
 
+std::vector<std::uint8_t> encode_reply(const core::SeekTable& table) {
+  Writer out;
+  out.number(kSuccess);
+  out.blob(table.encode());
+  return out.take();
+}
+
+core::Result<core::SeekTable> decode_seek_table(std::span<const std::uint8_t> body) {
+  return decode<core::SeekTable>(body, [](Reader& in) {
+    auto table = core::SeekTable::decode(in.blob(kReplyBytesMax));
+    if (!table) in.refuse();
+    return std::move(table).value_or(core::SeekTable());
+  });
+}
+
 core::Result<core::Image> decode_image(std::span<const std::uint8_t> body) {
   return decode<core::Image>(body, [](Reader& in) { return read_image(in); });
 }

@@ -27,7 +27,8 @@ enum class JobKind : std::uint8_t {
   kCut = 6,
   kTranscode = 7,
   kVerify = 8,
-  kCollage = 9
+  kCollage = 9,
+  kSeekTable = 10
 };
 
 /// Sent by the trusted side only, as it lies in memory.
@@ -76,6 +77,7 @@ std::vector<std::uint8_t> encode_reply(const Probe& probe);
 std::vector<std::uint8_t> encode_reply(const core::Analysis& facts);
 std::vector<std::uint8_t> encode_reply(const core::Image& image);
 std::vector<std::uint8_t> encode_reply(const rules::ingest::Inspection& inspection);
+std::vector<std::uint8_t> encode_reply(const core::SeekTable& table);
 std::vector<std::uint8_t> encode_reply(const CutPiece& piece);
 
 /// The file of a kInspect job, written by the trusted side.
@@ -93,6 +95,7 @@ core::Result<Probe> decode_probe(std::span<const std::uint8_t> body);
 core::Result<core::Analysis> decode_facts(std::span<const std::uint8_t> body);
 core::Result<core::Image> decode_image(std::span<const std::uint8_t> body);
 core::Result<rules::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body);
+core::Result<core::SeekTable> decode_seek_table(std::span<const std::uint8_t> body);
 core::Result<CutPiece> decode_cut_piece(std::span<const std::uint8_t> body);
 
 }  // namespace kadenza::services::media

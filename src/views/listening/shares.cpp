@@ -272,7 +272,7 @@ std::vector<Route> share_routes() {
        "/api/v1/shared/songs/{id}/audio",
        kOpen,
        handle<as_visitor<play_if_shared<get_audio>>>,
-       {"token", "download", "v"}},
+       {"token", "download", "v", "at_ms", "at_byte"}},
       {verb::get,
        "/api/v1/shared/songs/{id}/cover",
        kOpen,

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include <chrono>
 #include "services/media/messages.hpp"
 
 namespace media = kadenza::services::media;
@@ -33,6 +34,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto probe = media::decode_probe(bytes)) check_round_trip(*probe);
   if (const auto facts = media::decode_facts(bytes)) check_round_trip(*facts);
   static_cast<void>(media::decode_image(bytes));
+  if (const auto table = kadenza::core::SeekTable::decode(bytes)) {
+    const std::chrono::seconds time(size);
+    static_cast<void>(table->packets_in(table->range_from(table->point_at(time), time, size)));
+    if (kadenza::core::SeekTable::decode(table->encode()) != table) std::abort();
+  }
   const auto tiles = media::encode_tiles(media::decode_tiles(bytes));
   if (media::encode_tiles(media::decode_tiles(tiles)) != tiles) std::abort();
   return 0;

@@ -168,6 +168,9 @@ export const audioPath = (id: string, transcoding: Query | null) => `/songs/${id
 /** Audio and covers can be replaced, so their hash (`v`) keeps a cached copy from being used. */
 export const audioUrl = (song: api.Song, transcoding: Query | null = null) =>
   mediaUrl(audioPath(song.id, transcoding), { ...transcoding, v: song.audio_hash });
+/** A few seconds of the original from a frame on, with what a decoder needs. */
+export const segmentUrl = (song: api.Song, at: { at_ms: number } | { at_byte: number }) =>
+  mediaUrl(audioPath(song.id, null), { ...at, v: song.audio_hash });
 /** Finds out why a media element could not load a song. */
 export async function probeAudio(song: api.Song, query: Query | null): Promise<'served' | 'refused' | 'unreachable' | { offlineNodes: string }> {
   const began = performance.now();

@@ -21,7 +21,8 @@ import { offlineAnswer, offlineRanking } from './offline';
  */
 export const connection = $state({ reachable: true, replicated: true, online: true, stale: false, offlineMode: false });
 
-const silenceMs = 600;
+/** Browser tests scale it, as they do the nodes' timeouts. */
+const silenceMs = 600 * ((globalThis as { kadenzaTestTimeoutScale?: number }).kadenzaTestTimeoutScale ?? 1);
 const silenceMaxMs = 10_000;
 const slowLinkMs = 60_000;
 let heardAt = 0;

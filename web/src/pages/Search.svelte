@@ -12,6 +12,7 @@
   import { shownName } from '../network/members';
   import HiddenHits from '../people/HiddenHits.svelte';
   import { nameOf } from '../people/names.svelte';
+  import { expectSong } from '../player/intent';
   import { player } from '../player/player.svelte';
   import { readPlaylists } from '../playlists/listed.svelte';
   import PlaylistCard from '../playlists/PlaylistCard.svelte';
@@ -113,6 +114,11 @@
     entered = null;
     if (count > 0) rememberSearch(searched);
     focusResult(resultsIn(area)[0]);
+  });
+  // Not for each letter that is typed.
+  $effect(() => {
+    const timer = setTimeout(expectSong, 400, songs[0]);
+    return () => clearTimeout(timer);
   });
   // Other words start at the top, where the best result and the recent searches are.
   $effect(() => {

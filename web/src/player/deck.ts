@@ -2,18 +2,17 @@
 import { audioUrl } from '../api/client';
 import type { Song } from '../api/types';
 import { kept } from '../library/kept.svelte';
-import { preferences } from '../preferences.svelte';
-import { feedFor, scanBytes, splices } from './gapless/choice';
+import { isWebKit, preferences } from '../preferences.svelte';
+import { feedFor, splices } from './gapless/choice';
 import { Splicer } from './gapless/splicer';
 import type { Entry } from './queue';
-import { isWebKit, kbpsOf, mp3, streamLimit, transcodingFor, type Transcoding } from './transcoding';
+import { kbpsOf, mp3, streamLimit, transcodingFor, type Transcoding } from './transcoding';
 
 const levelRampS = 0.02;
-/** An exact seek reads the file from its start. Beyond a short distance, it gets only this much time. */
-const exactSeekMs = 2_000;
-const shortScanBytes = 1e6;
-/** Likewise for a seek that keeps an album gapless. */
-const gaplessSeekMs = 4_000;
+/** An exact seek in a downloaded MP3 reads the file from its start. In a longer one, only a session waits for that. */
+const scannedBytesMax = 32e6;
+/** An element estimates the length of an MP3 without a Xing header, and can be minutes off. */
+const misjudgedByS = 1;
 /** Browsers start with a fraction of a second, and then stutter on a link that is barely fast enough. */
 const startBufferS = 1.5;
 const fillPollMs = 10;
@@ -31,9 +30,8 @@ export type Mode = 'best' | 'plain' | 'transcoded' | 'mp3';
  */
 export class Deck {
   readonly element = new Audio();
-  readonly #gain: GainNode;
-  /** Apart from the level, which may change during a crossfade. */
-  readonly #fader: GainNode;
+  /** Null while it plays past the audio graph. The fader is apart from the level, which may change during a crossfade. */
+  #nodes: { context: AudioContext; gain: GainNode; fader: GainNode } | null = null;
   /** It plays the end of a song under the start of the next. */
   fadesOut = false;
   #entry: Entry | null = null;
@@ -42,7 +40,6 @@ export class Deck {
   #mode: Mode = 'best';
   /** Where in the song a transcoded stream starts. */
   #offsetS = 0;
-  #hasSeeked = false;
   /** Another object with each load and seek. */
   stream: object = {};
   /** Whether the stream is a transcode because the link is slow. */
@@ -51,22 +48,25 @@ export class Deck {
   #openingReports = 0;
   #fill: { look: () => void; timer: ReturnType<typeof setInterval> } | null = null;
 
-  /** `following` gives the queue's entry after another one. */
+  /** `following` gives the queue's entry after another one. `onReloaded`: a stream that was playing needs a new start. */
   constructor(
-    private readonly context: AudioContext,
-    output: AudioNode,
     private readonly following: (entry: Entry) => Entry | null,
     private readonly seeksExactly: () => boolean,
+    private readonly onReloaded: () => void,
   ) {
     this.element.preload = 'auto';
     this.element.addEventListener('progress', () => (this.#openingReports += 1));
     // A hidden tab may get a timer only once a minute.
     for (const type of ['progress', 'suspend', 'canplay']) this.element.addEventListener(type, () => this.#fill?.look());
-    this.#gain = context.createGain();
-    this.#fader = context.createGain();
-    context.createMediaElementSource(this.element).connect(this.#gain).connect(this.#fader).connect(output);
     // WebKit allows autoplay per element, once load() has been called on it during a user gesture.
     this.element.load();
+  }
+
+  /** Plays through the graph from now on. That cannot be undone. */
+  connect(context: AudioContext, output: AudioNode): void {
+    const { gain, fader } = (this.#nodes = { context, gain: context.createGain(), fader: context.createGain() });
+    context.createMediaElementSource(this.element).connect(gain).connect(fader).connect(output);
+    this.element.muted = false;
   }
 
   get song(): Song | null {
@@ -103,15 +103,14 @@ export class Deck {
 
   load(entry: Entry, atS = 0, mode: Mode = 'best'): void {
     const { song } = entry;
-    const next = this.following(entry)?.song;
     this.#reset(entry);
     this.#mode = mode;
-    this.#hasSeeked = atS > 0;
-    const gapless = mode === 'best' && next && splices(song, next) && feedFor(song, atS);
-    if (gapless || this.#remuxesToSeek(atS)) {
-      this.#splicer = new Splicer(this.element, entry, atS, this.following);
-      const scans = feedFor(song, atS)?.via === 'remux' && scanBytes(song, atS) > shortScanBytes;
-      if (scans) this.#estimateIfSlow(atS, gapless ? gaplessSeekMs : exactSeekMs);
+    if (mode === 'best' && this.#suitsSplicer(entry)) {
+      this.#splicer = new Splicer(this.element, entry, atS, this.following, () => {
+        const { paused } = this.element;
+        this.reload(this.timeS || atS, 'plain');
+        if (!paused) this.onReloaded();
+      });
     } else {
       const canPlay = (type: string) => this.element.canPlayType(type) !== '';
       const limit = streamLimit(song);
@@ -123,6 +122,16 @@ export class Deck {
       this.element.src = audioUrl(song, this.transcoding && { ...this.transcoding, offset_ms: offsetMs || null });
     }
     if (!this.transcoding) this.element.currentTime = atS;
+  }
+
+  /** A plain element reads a file's tags and cover first, and only estimates a position in an MP3. */
+  #suitsSplicer(entry: Entry): boolean {
+    const { song } = entry;
+    const via = feedFor(song)?.via;
+    if (via === 'remux' && !kept.has(song.id)) return true;
+    const next = this.following(entry)?.song;
+    if (via && next && splices(song, next)) return true;
+    return !!via && song.format === 'mp3' && (song.size <= scannedBytesMax || this.seeksExactly());
   }
 
   /** Whether this entry is loaded, and no error has ended it: an element that failed stays silent. */
@@ -145,7 +154,7 @@ export class Deck {
     this.reduced = false;
     this.#openingReports = 0;
     this.fadesOut = false;
-    this.#fader.gain.cancelScheduledValues(0).value = 1;
+    if (this.#nodes) this.#nodes.fader.gain.cancelScheduledValues(0).value = 1;
     this.#endFilling();
   }
 
@@ -168,7 +177,8 @@ export class Deck {
   }
 
   get #lacksReserve(): boolean {
-    return this.loading && this.aheadS < startBufferS && !this.element.paused && !this.element.error;
+    const { paused, error } = this.element;
+    return this.loading && this.aheadS < startBufferS && !this.#splicer?.hasHeadroom && !paused && !error;
   }
 
   #endFilling(): void {
@@ -185,31 +195,10 @@ export class Deck {
   /** Streams have no byte ranges, so seeking in them can start a new one, which leaves the element paused. */
   seek(seconds: number): void {
     const target = seconds + this.#originS;
-    this.#hasSeeked = true;
     this.stream = {};
     if (this.transcoding) this.reload(seconds, this.retryMode);
-    else if (this.#splicer ? this.#bufferedUntil(target) === null : this.#remuxesToSeek(seconds)) this.reload(seconds, 'best');
+    else if (this.#splicer && this.#bufferedUntil(target) === null) this.reload(seconds, 'best');
     else this.element.currentTime = target;
-  }
-
-  /** An element only estimates a position in a variable bit rate MP3, and can miss it by seconds without telling. */
-  #remuxesToSeek(atS: number): boolean {
-    return this.#mode === 'best' && this.song?.format === 'mp3' && this.seeksExactly() && feedFor(this.song, atS) !== null;
-  }
-
-  /** The element has estimated its position, and it has to be exact now. */
-  get needsExactSeek(): boolean {
-    return this.#hasSeeked && !this.#splicer && !this.transcoding && this.#remuxesToSeek(this.timeS);
-  }
-
-  #estimateIfSlow(atS: number, afterMs: number): void {
-    const splicer = this.#splicer;
-    setTimeout(() => {
-      const { paused, buffered } = this.element;
-      if (splicer !== this.#splicer || buffered.length > 0) return;
-      this.reload(atS, 'plain');
-      if (!paused) this.element.play().catch(() => {});
-    }, afterMs);
   }
 
   /** Moves on if a spliced stream has reached its next song, and says so. */
@@ -225,14 +214,15 @@ export class Deck {
   }
 
   setLevel(gain: number, rampS = levelRampS): void {
-    this.#gain.gain.setTargetAtTime(gain, this.context.currentTime, rampS);
+    this.#nodes?.gain.gain.setTargetAtTime(gain, this.#nodes.context.currentTime, rampS);
   }
 
   /** Two decks that fade at once keep about the same power. The next load ends the fade. */
   fade(to: 0 | 1, seconds: number): void {
-    const now = this.context.currentTime;
+    const { context, fader } = this.#nodes!;
+    const now = context.currentTime;
     this.fadesOut = to === 0;
-    this.#fader.gain
+    fader.gain
       .cancelScheduledValues(0)
       .setValueAtTime(1 - to, now)
       .linearRampToValueAtTime(Math.SQRT1_2, now + seconds / 2)
@@ -251,7 +241,9 @@ export class Deck {
   /** The best known length: the element's, or the node's while it is not known. */
   get durationS(): number {
     const measured = this.#splicer ? this.#splicer.parts[0].lengthS : this.transcoding ? null : this.element.duration;
-    return measured && Number.isFinite(measured) ? measured : (this.song?.duration_ms ?? 0) / 1000;
+    const stated = (this.song?.duration_ms ?? 0) / 1000;
+    if (!measured || !Number.isFinite(measured)) return stated;
+    return this.song?.format === 'mp3' && Math.abs(measured - stated) > misjudgedByS ? stated : measured;
   }
 
   get leftS(): number {

@@ -2,7 +2,7 @@
 // Media keys, lock screens and notifications (the Media Session standard).
 import { coverUrl } from '../api/client';
 import type { Song } from '../api/types';
-import { isWebKit } from './transcoding';
+import { isWebKit } from '../preferences.svelte';
 
 const session = globalThis.navigator?.mediaSession as MediaSession | undefined;
 const skipS = 10;

@@ -3,9 +3,10 @@ import { offline } from '../api/client';
 import type { DerivedFacts, Song } from '../api/types';
 import { kept } from '../library/kept.svelte';
 import { listedAlbum } from '../library/offline';
-import { preferences } from '../preferences.svelte';
+import { isIos, preferences } from '../preferences.svelte';
 import { Deck, type Mode } from './deck';
 import { factsOf } from './facts';
+import { earn, predict } from './gapless/starts';
 import { Leveller } from './leveller';
 import * as media from './media_session';
 import { link } from './quality/link';
@@ -17,6 +18,8 @@ import type { Transcoding } from './transcoding';
 const watchMs = 200;
 /** How long before its end the next song is fetched. */
 const prefetchS = 30;
+/** With so much buffered, the playing song can spare the link for the beginnings of the next ones. */
+const predictAfterS = 8;
 /** Below this the start of the next song is set by a timer of its own. */
 const handoverS = 1;
 /** Playback that gets neither data nor further for this long is reloaded: a stopped worker reports no error. */
@@ -77,6 +80,8 @@ export class Playback {
 
   #context: AudioContext | null = null;
   #output: GainNode | null = null;
+  /** The system has stopped the graph of a song that was playing, as for a call. */
+  #interrupted = false;
   #decks: Deck[] = [];
   #active = 0;
   readonly #leveller = new Leveller();
@@ -121,7 +126,7 @@ export class Playback {
   }
 
   get graphRuns(): boolean {
-    return this.#context?.state === 'running';
+    return this.#context ? this.#context.state === 'running' : this.#decks.length > 0;
   }
 
   get outputLatencyS(): number {
@@ -138,16 +143,17 @@ export class Playback {
     if (!entry) return;
     if (!this.#deck?.holds(entry.key) || this.trouble !== 'none') return this.begin(this.timeS);
     this.playing = true;
-    void this.#context?.resume();
+    this.unlock();
     this.#startElement(this.#deck);
   }
 
   pause(): void {
-    this.playing = false;
+    this.playing = this.#interrupted = false;
     this.waiting = link.busy = false;
     this.#handover = void clearTimeout(this.#handover);
     this.#recovery.reset();
-    for (const deck of this.#decks) deck.element.pause();
+    // WebKit does not resume an element after a call if pause() was called on it meanwhile.
+    for (const { element } of this.#decks) if (!element.paused) element.pause();
     this.source.paused();
     media.showState(this);
   }
@@ -185,7 +191,8 @@ export class Playback {
   /** Call within a gesture of the listener: WebKit allows sound only to elements that were made during one. */
   unlock(): void {
     this.#prepare();
-    void this.#context!.resume();
+    this.#connectIfNeeded();
+    void this.#context?.resume();
   }
 
   hasPrefetched(key: number): boolean {
@@ -193,6 +200,7 @@ export class Playback {
   }
 
   applyLevelling(): void {
+    this.#connectIfNeeded();
     for (const deck of this.#decks) void this.#level(deck);
   }
 
@@ -206,16 +214,13 @@ export class Playback {
   }
 
   #prepare(): void {
-    if (this.#context) return;
+    if (this.#decks.length > 0) return;
     // Without it iPhones end the sound of a page when their screen is locked.
     if ('audioSession' in navigator) (navigator.audioSession as { type: string }).type = 'playback';
-    this.#context = new AudioContext({ latencyHint: 'playback' });
-    this.#output = this.#context.createGain();
-    this.#output.gain.value = this.#outputGain;
-    this.#output.connect(this.#context.destination);
     const following = (entry: Entry): Entry | null => this.source.following(entry);
     const seeksExactly = (): boolean => this.source.seeksExactly?.() ?? false;
-    this.#decks = [0, 1].map(() => new Deck(this.#context!, this.#output!, following, seeksExactly));
+    this.#decks = [0, 1].map((index) => new Deck(following, seeksExactly, () => this.#startElement(this.#decks[index])));
+    this.applyVolume();
     for (const deck of this.#decks) {
       deck.element.addEventListener('progress', () => deck === this.#deck && (this.#progressAt = performance.now()));
       deck.element.addEventListener('ended', () => deck === this.#deck && this.#ended());
@@ -228,14 +233,28 @@ export class Playback {
         () => deck === this.#deck && !this.playing && !deck.element.paused && this.play(),
       );
     }
+    setInterval(() => this.#look(), watchMs);
+  }
+
+  /** On iOS the graph can play at the wrong pitch, so it is used there only for what an element cannot do. */
+  #connectIfNeeded(): void {
+    if (this.#context || this.#decks.length === 0) return;
+    if (isIos() && !preferences.levelling && preferences.crossfadeS === 0 && preferences.volume === 1) return;
+    const context = (this.#context = new AudioContext({ latencyHint: 'playback' }));
+    this.#output = context.createGain();
+    this.#output.gain.value = this.#outputGain;
+    this.#output.connect(context.destination);
+    for (const deck of this.#decks) deck.connect(context, this.#output);
     // iOS interrupts the audio graph for a call, and may let the element run on in silence.
-    let wasRunning = this.#context.state === 'running';
-    this.#context.onstatechange = () => {
-      const running = this.#context!.state === 'running';
-      if (wasRunning && !running && this.playing) this.pause();
+    let wasRunning = context.state === 'running';
+    context.onstatechange = () => {
+      const running = context.state === 'running';
+      if (wasRunning && !running && this.playing) {
+        this.pause();
+        this.#interrupted = true;
+      } else if (running && this.#interrupted && !this.playing) this.play();
       wasRunning = running;
     };
-    setInterval(() => this.#look(), watchMs);
   }
 
   /** By a phone call, unplugged headphones or another app. An element also pauses at its end and after an error. */
@@ -251,6 +270,8 @@ export class Playback {
 
   /** With a gain node, because iOS ignores an element's `volume`. */
   applyVolume(): void {
+    this.#connectIfNeeded();
+    if (!this.#output) for (const { element } of this.#decks) element.muted = preferences.muted;
     this.#output?.gain.setTargetAtTime(this.#outputGain, this.#context!.currentTime, volumeRampS);
   }
 
@@ -353,7 +374,10 @@ export class Playback {
     if (!deck?.song) return;
     while (deck.advance()) this.#advance();
     if (deck.key === this.source.entry()?.key && this.trouble === 'none') {
-      if (deck.timeS !== this.timeS) this.#progressAt = performance.now();
+      if (deck.timeS !== this.timeS) {
+        this.#progressAt = performance.now();
+        earn(watchMs / 1000);
+      }
       this.timeS = deck.timeS;
       this.durationS = deck.durationS;
       this.bufferedS = deck.bufferedS;
@@ -362,13 +386,18 @@ export class Playback {
     this.source.tick?.();
     if (!this.playing) return;
     this.#watchLink(deck);
-    if (this.ready && deck.needsExactSeek) return this.seek(deck.timeS);
+    if (this.ready && (deck.aheadS > predictAfterS || !deck.loading)) this.#predict();
     if (performance.now() - this.#progressAt > (this.nodeWaits ? nodeStallMs : stallMs))
       return this.#isPausedFromOutside ? this.pause() : this.#failed();
     if (deck.continues || this.#isCutOff(deck.durationS)) return;
     // The next song must not take the link from this one.
     if (deck.leftS < prefetchS && !deck.loading && !this.#monitor.testing) this.#prefetch();
     if (deck.leftS < handoverS + this.#overlapS) this.#scheduleHandover();
+  }
+
+  #predict(): void {
+    const next = this.source.following(this.source.entry());
+    for (const entry of [next, next && this.source.following(next)]) if (entry) predict(entry.song, false);
   }
 
   #watchLink(deck: Deck): void {
@@ -403,6 +432,7 @@ export class Playback {
     const [song, next] = [this.#deck!.song!, this.#idle!.song];
     if (
       !next ||
+      !this.#context ||
       next.id === song.id ||
       (song.album_id && (song.album_id === next.album_id || listedAlbum(song) === listedAlbum(next)))
     )

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Chooses between the original file and a transcoded stream.
 import type { Song } from '../api/types';
-import { preferences, type Quality } from '../preferences.svelte';
+import { isWebKit, preferences, type Quality } from '../preferences.svelte';
 import { limitFor } from './quality/decision';
 import { link } from './quality/link';
 
@@ -24,9 +24,6 @@ const codecs: Partial<Record<Song['format'], string>> = {
 /** Nodes state the sample size only of lossless audio, which tells what a Matroska or MP4 file holds. */
 export const isLossless = (song: Song): boolean =>
   losslessFormats.includes(song.format) || Boolean(song.bits_per_sample);
-
-/** Safari, and every browser on iOS. */
-export const isWebKit = (): boolean => globalThis.navigator?.vendor?.startsWith('Apple') ?? false;
 
 /** What every browser plays, with or without byte ranges. */
 export const mp3 = (limit: number | null): Transcoding => ({ format: 'mp3', bitrate: limit ?? fallbackKbps });

@@ -13,6 +13,7 @@
   import { kept } from '../library/kept.svelte';
   import { nameOf } from '../people/names.svelte';
   import { annotations } from '../personal/annotations.svelte';
+  import { playIntent } from '../player/intent';
   import { player } from '../player/player.svelte';
   import { selection, toggleSelected } from '../selection/selection.svelte';
   import ArtistLinks from './ArtistLinks.svelte';
@@ -48,7 +49,7 @@
   const unavailable = $derived((song.missing || song.removed || !connection.reachable) && !kept.has(song.id));
 </script>
 
-<div class={['row', { selected: selecting && selection.has(song.id), current, unavailable, numbered: lead === 'track' }]}>
+<div class={['row', { selected: selecting && selection.has(song.id), current, unavailable, numbered: lead === 'track' }]} {...playIntent(() => (current || selecting ? undefined : song))}>
   <span class="lead">
     {#if selecting}
       <label class="check"><input type="checkbox" aria-label={t('playlist.select', { title: song.title })} checked={selection.has(song.id)} onchange={() => toggleSelected(song)} /></label>

@@ -6,6 +6,7 @@
   import type { Playlist, ShareItem } from '../api/personal';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { expectSong } from '../player/intent';
   import { player } from '../player/player.svelte';
   import type { Context } from '../player/queue';
   import DownloadButton from './DownloadButton.svelte';
@@ -26,6 +27,8 @@
   let { songs, context, item, exact, playlist, icons, children }: Props = $props();
 
   const name = $derived(context.name);
+  const first = $derived(songs[0]);
+  $effect(() => expectSong(first));
 </script>
 
 <div class="actions">

@@ -60,6 +60,8 @@ export async function relay(book: NodeBook, fetcher: Fetch, ask: Ask, events: Re
     if (fruitless > 1) await new Promise((done) => setTimeout(done, pauseMs * fruitless));
     source.abort();
     book.failed(source.node);
+    // The player goes on by time instead.
+    if (etag?.startsWith('"node-')) throw new Error('no other node has this transcode');
     const headers = { ...ask.headers, Range: `bytes=${position}-${extent.last}` };
     const continues = (next: Response) =>
       parseContentRange(next.headers.get('Content-Range'))?.first === position && next.headers.get('ETag') === etag;

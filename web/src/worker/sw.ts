@@ -185,19 +185,25 @@ async function poll(request: Request): Promise<Response> {
   return answered?.response ?? Response.error();
 }
 
+/** Only a node has the seek table, also of a song that has just been downloaded. */
+const isSegment = ({ url }: Request) => /[?&]at_(ms|byte)=/.test(url);
+
 async function answer(request: Request, path: string): Promise<Response> {
   await remembered();
   if (!offlineMode) probe();
   if (path === eventsPath) return poll(request);
   if (path.startsWith('/api/v1/me/devices/')) waitingPoll?.abort();
   const song = /^\/api\/v1\/songs\/([a-z2-7]{52})\/(audio|transcode|cover)$/.exec(path);
-  if (request.method === 'GET' && song?.[2] === 'audio') return audio(request, song[1]);
-  if (request.method === 'GET' && song?.[2] === 'transcode') return relayed(request, song[1]);
+  if (request.method === 'GET' && song?.[2] === 'audio' && !isSegment(request)) return audio(request, song[1]);
+  if (request.method === 'GET' && song && song[2] !== 'cover') return relayed(request, song[1]);
   if (request.method === 'GET' && song?.[2] === 'cover') return cover(request, song[1]);
   return api(request);
 }
 
-/** The page's policy allows only images of its own origin, and a response from another node would carry that node's URL. */
+/**
+ * A response from another node would carry that node's URL. The page's policy allows only images of its own origin, and
+ * WebKit mutes foreign audio in Web Audio.
+ */
 const asOwn = (response: Response) => (response.type === 'cors' ? new Response(response.body, response) : response);
 
 /** Uploads go past the worker: it would hide their progress, and hold each file in memory. */
@@ -225,7 +231,7 @@ worker.addEventListener('fetch', (event) => {
   if (pathname.startsWith('/api/')) {
     if (isDownload(url) || isTrash(pathname)) return;
     const response = answer(request, pathname);
-    event.respondWith(request.destination === 'image' ? response.then(asOwn) : response);
+    event.respondWith(['image', 'audio'].includes(request.destination) ? response.then(asOwn) : response);
     // An idle player costs its node nothing but the poll.
     if (pathname !== eventsPath || url.searchParams.has('following')) event.waitUntil(learn().catch(() => {}));
   } else if (request.mode === 'navigate' || __SHELL__.includes(pathname)) {

@@ -2,7 +2,7 @@
 // Debian's Chromium, and what listeners do in it.
 import { chromium, type Browser, type BrowserContext, type BrowserContextOptions, type Page } from 'playwright-core';
 
-import { until, type KadenzaNode } from './node';
+import { timeoutScale, until, type KadenzaNode } from './node';
 
 export const launch = (...more: string[]): Promise<Browser> => launchAt(process.env.HOME ?? '/', ...more);
 
@@ -33,6 +33,7 @@ export async function visitor(browser: Browser, options: BrowserContextOptions =
   // Without a GPU, the CPU would draw every frame of the animation beside a playing song.
   const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1280, height: 840 }, reducedMotion: 'reduce', ...options });
   context.setDefaultTimeout(90_000);
+  await context.addInitScript((scale) => Object.assign(globalThis, { kadenzaTestTimeoutScale: scale }), timeoutScale());
   const page = await context.newPage();
   const heard: string[] = [];
   page.on('pageerror', (error) => heard.push(error.message));

@@ -70,6 +70,13 @@ it('keeps the join exact after a seek, and leaves out a song that was removed fr
   expect(faults(sound, parts[0] - 44_100)).toEqual([`ends at ${parts[0] + parts[1]}`]);
 });
 
+it('plays Vorbis, whose packets get approximate times, without losing or repeating samples', async () => {
+  const page = await play(await uploadAlbum(node, 'ogg', 44_100, hum(44_100), [total]), 44_100);
+  const { extra, atJoins } = humErrors(await heardToEnd(page, 'Part 1'), 44_100);
+  expect(extra).toSatisfy((samples: number) => samples > -200 && samples < 2_048);
+  expect(Math.max(...atJoins)).toBeLessThan(2_000);
+});
+
 it.each([
   ['mp3', 44_100],
   ['m4a', 44_100],

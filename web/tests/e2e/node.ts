@@ -65,6 +65,12 @@ export interface NodeOptions {
 
 /** Argon2 at its lowest cost, as in the system tests. */
 const weakPasswords = { KADENZA_TEST_WEAK_PASSWORD_HASHES: 'this-node-has-no-real-users' };
+/**
+ * Multiplies the short timeouts of nodes and pages, which a busy machine would trigger. vitest.e2e.config.ts sets it, so
+ * benchmarks have none. A file that tests those timeouts calls `useRealTimeouts()` first.
+ */
+export const timeoutScale = (): number => Number(process.env.KADENZA_TEST_TIMEOUT_SCALE ?? 1);
+export const useRealTimeouts = (): void => void delete process.env.KADENZA_TEST_TIMEOUT_SCALE;
 
 /** The system tests' command prefix for a wrong wall clock. Builds in `folder`. */
 function faketime(folder: string, aheadS: number): string[] {

@@ -10,8 +10,10 @@ import { launch, listen, playsFor, signIn, visitor } from './browser';
 import { Cluster } from './cluster';
 import { encode } from './encode';
 import { inspect, phone } from './inspect';
-import { tone, until, type KadenzaNode } from './node';
+import { tone, until, useRealTimeouts, type KadenzaNode } from './node';
 import { Uplinks } from './uplinks';
+
+useRealTimeouts();
 
 const rpcPorts: number[] = [];
 const cluster = new Cluster((name, rpcPort) => {

@@ -27,15 +27,19 @@ export async function uploadTimecode(node: KadenzaNode): Promise<Song[]> {
   return songs;
 }
 
-/** An MP3 whose left channel rises with the time. Noise in the right one puts most bytes into the middle third. */
-export async function uploadRamp(node: KadenzaNode): Promise<Song> {
+/** A WAV file whose left channel rises with the time. Noise in the right one puts most bytes into the middle third. */
+export function ramp(): Buffer {
   const wav = tone(0, songS, { rate, channels: 2 });
   for (let i = 0; i < songS * rate; i += 1) {
     const share = i / (songS * rate);
     wav.writeInt16LE(Math.round(level * share), 44 + 4 * i);
     if (Math.floor(3 * share) === 1) wav.writeInt16LE(Math.round(level * Math.sin(i * i)), 46 + 4 * i);
   }
-  const mp3 = encodeAs(wav, 'libmp3lame', 'mp3', '-ar', '16000', '-q:a', '0', '-write_xing', '0');
+  return wav;
+}
+
+export async function uploadRamp(node: KadenzaNode): Promise<Song> {
+  const mp3 = encodeAs(ramp(), 'libmp3lame', 'mp3', '-ar', '16000', '-q:a', '0', '-write_xing', '0');
   return (await node.upload(mp3, { title: 'Ramp', artist: 'Clock', album: 'Ramp' })) as Song;
 }
 

@@ -346,10 +346,42 @@ it('stops when its last song is removed, instead of playing the one before', () 
   expect(heard()).toEqual([]);
 });
 
-it('pauses when iOS interrupts the audio graph', () => {
+it('pauses while iOS interrupts the audio graph', () => {
   contexts[0].state = 'interrupted';
   contexts[0].onstatechange!();
   expect([player.playing, heard()]).toEqual([false, []]);
+  contexts[0].state = 'running';
+  contexts[0].onstatechange!();
+  expect([player.playing, heard()]).toEqual([true, ['a']]);
+});
+
+it('does not call pause() on an element that the system has paused, which WebKit would then not resume', async () => {
+  const element = active();
+  element.pause();
+  const pause = vi.spyOn(element, 'pause');
+  await vi.advanceTimersByTimeAsync(1);
+  expect([player.playing, pause.mock.calls]).toEqual([false, []]);
+  await element.play();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(player.playing).toBe(true);
+});
+
+it('plays past the audio graph on an iPhone, until the listener asks for Normalize', async () => {
+  player.pause();
+  [contexts, preferences.volume, preferences.crossfadeS] = [[], 1, 0];
+  vi.stubGlobal('navigator', { vendor: 'Apple Computer, Inc.', maxTouchPoints: 5 });
+  player = await newPlayer();
+  player.playSongs([song('d')]);
+  expect([heard(), contexts.length, player.playback.graphRuns]).toEqual([['d'], 0, true]);
+  player.setLevelling(true);
+  expect(contexts.length).toBe(1);
+  player.setLevelling(false);
+});
+
+it('shows the length that the node knows for an MP3 whose length the element has misjudged', async () => {
+  active().duration = 4 * lengthS;
+  await comeTo(1);
+  expect(player.durationS).toBe(lengthS);
 });
 
 it('transcodes to MP3 in Safari, whatever it claims to play', () => {

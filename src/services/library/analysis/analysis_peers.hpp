@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "core/seek_table.hpp"
 #include "core/song.hpp"
 #include "core/sound.hpp"
 #include "core/task.hpp"
@@ -22,6 +23,9 @@ class AnalysisPeers {
                                                              std::optional<core::Digest> recording) = 0;
   /// The song's sound vector, from a node that has it or whose turn comes before this node's.
   virtual core::Task<std::optional<core::SoundVector>> sound(const core::Song& song) = 0;
+  /// From the node that answers soonest.
+  virtual core::Task<std::optional<core::SeekTable>> seek_table(const core::Song& song,
+                                                                core::Deadline deadline) = 0;
 };
 
 }  // namespace kadenza::services::library

@@ -10,7 +10,7 @@ kadenza_library(kadenza_services_media_sandbox
 kadenza_library(kadenza_services_media_jobs
   SOURCES
     analyse.cpp audio_file.cpp av_input.cpp codecs.cpp container.cpp cover.cpp cut.cpp decoder.cpp file_end.cpp file_source.cpp libraries.cpp
-    flac_checksum.cpp orientation.cpp peak.cpp probe.cpp resize.cpp sound.cpp stated_audio.cpp synced_lyrics.cpp tag_lists.cpp tag_map.cpp tag_stream.cpp tags.cpp waveform.cpp
+    flac_checksum.cpp orientation.cpp peak.cpp probe.cpp resize.cpp seek_table.cpp sound.cpp stated_audio.cpp synced_lyrics.cpp tag_lists.cpp tag_map.cpp tag_stream.cpp tags.cpp waveform.cpp
   LINK kadenza_core fmt PkgConfig::TAGLIB PkgConfig::FFMPEG PkgConfig::EBUR128)
 
 kadenza_library(kadenza_services_media_transcode

@@ -134,14 +134,15 @@ AudioFile::AudioFile(FileSource& source, Container container)
       container_(container),
       input_(source, container == Container::kFlac || container == Container::kAdts) {}
 
-core::Result<std::unique_ptr<AudioFile>> AudioFile::open(FileSource& source, Container container) {
+core::Result<std::unique_ptr<AudioFile>> AudioFile::open(FileSource& source, Container container,
+                                                         bool uncut) {
   std::unique_ptr<AudioFile> file(new AudioFile(source, container));
-  KADENZA_TRY_VOID(file->open_container());
+  KADENZA_TRY_VOID(file->open_container(uncut));
   KADENZA_TRY_VOID(file->choose_stream());
   return file;
 }
 
-core::Result<void> AudioFile::open_container() {
+core::Result<void> AudioFile::open_container(bool uncut) {
   const auto* const demuxer = demuxer_of(container_);
   if (demuxer == nullptr) return missing_from_ffmpeg(demuxer_name(container_));
   auto* context = avformat_alloc_context();
@@ -154,6 +155,7 @@ core::Result<void> AudioFile::open_container() {
   context->format_whitelist = av_strdup(demuxer->name);
   AVDictionary* options = nullptr;
   av_dict_set_int(&options, "raw_packet_size", kFlacReadBytes, 0);
+  if (uncut) av_dict_set_int(&options, "ignore_editlist", 1, 0);
   if (is_streamed_wav(source_)) av_dict_set_int(&options, "ignore_length", 1, 0);
   const int opened = avformat_open_input(&context, nullptr, demuxer, &options);
   av_dict_free(&options);

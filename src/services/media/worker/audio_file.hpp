@@ -19,8 +19,9 @@ namespace kadenza::services::media {
 class AudioFile {
  public:
   /// kUnsupportedMedia when the file is not audio in a known format (no audio, moving pictures, encrypted,
-  /// another codec); kDamagedMedia when its headers are broken.
-  static core::Result<std::unique_ptr<AudioFile>> open(FileSource& source, Container container);
+  /// another codec); kDamagedMedia when its headers are broken. `uncut` ignores an MP4 file's edit list.
+  static core::Result<std::unique_ptr<AudioFile>> open(FileSource& source, Container container,
+                                                       bool uncut = false);
 
   core::AudioFormat format() const noexcept { return format_; }
   bool is_lossless() const noexcept;
@@ -52,7 +53,7 @@ class AudioFile {
  private:
   AudioFile(FileSource& source, Container container);
 
-  core::Result<void> open_container();
+  core::Result<void> open_container(bool uncut);
   core::Result<void> choose_stream();
   bool is_encrypted() const;
   void find_stream_parameters();

@@ -7,6 +7,7 @@
 
 #include "core/error.hpp"
 #include "core/music_library.hpp"
+#include "core/seek_table.hpp"
 #include "core/song.hpp"
 #include "core/sound.hpp"
 #include "services/media/media_service.hpp"
@@ -23,6 +24,7 @@ using Emit = std::function<void(std::span<const std::uint8_t>)>;
 /// Emits the FLAC frames and returns the last piece.
 core::Result<CutPiece> cut(FileSource& source, rules::ingest::CueRange range, const Emit& emit);
 core::Result<core::Analysis> analyse(FileSource& source);
+core::Result<core::SeekTable> seek_table(FileSource& source);
 /// The facts are empty.
 core::Result<core::Analysis> verify(FileSource& source);
 core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels);

@@ -79,6 +79,8 @@ Done parse(const Job& job, FileSource& source) try {
     }
     case JobKind::kAnalyse:
       return done(analyse(source));
+    case JobKind::kSeekTable:
+      return done(seek_table(source));
     case JobKind::kVerify:
       return done(verify(source));
     case JobKind::kResize:

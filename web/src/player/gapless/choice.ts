@@ -2,7 +2,8 @@
 // Decides which songs can be spliced, and how their audio gets into a SourceBuffer.
 import type { Song } from '../../api/types';
 import { kept } from '../../library/kept.svelte';
-import { isLossless, isWebKit, streamLimit, transcodingFor } from '../transcoding';
+import { isWebKit } from '../../preferences.svelte';
+import { isLossless, streamLimit, transcodingFor } from '../transcoding';
 
 export interface Feed {
   /** The SourceBuffer's type. */
@@ -12,39 +13,37 @@ export interface Feed {
 }
 
 const flac = 'audio/mp4; codecs="flac"';
+/** Its packets get only approximate times, so it is not spliced. */
+const vorbis = 'audio/webm; codecs="vorbis"';
 const remuxTypes: Record<string, string[] | undefined> = {
   flac: [flac],
   mp3: ['audio/mpeg', 'audio/mp4; codecs="mp3"'],
   aac: ['audio/mp4; codecs="mp4a.40.2"'],
   opus: ['audio/mp4; codecs="opus"'],
+  vorbis: [vorbis],
 };
-/** FLAC and MP3 are read from the start to find a position. Past this many bytes that takes too long. */
-const scanBytesMax: Record<string, number | undefined> = { flac: 4e6, mp3: 16e6 };
 
 /** WebKit is left out: Media Source through Web Audio is untested there, and a failure would be silence without an error. */
 const supports = (type: string) => !isWebKit() && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
 
-/** What a remux has to fetch before it reaches that position. */
-export const scanBytes = (song: Song, atS: number): number =>
-  kept.has(song.id) ? 0 : (song.size * atS * 1000) / song.duration_ms;
-
 /** Null if the song has to play in an element of its own. */
-export function feedFor(song: Song, atS: number): Feed | null {
+export function feedFor(song: Song): Feed | null {
   const download = kept.get(song.id);
   if (download ? download.transcodedBytes : transcodingFor(song, streamLimit(song), () => true)) return null;
   const type = remuxTypes[song.format]?.find(supports);
-  if (type && scanBytes(song, atS) <= (scanBytesMax[song.format] ?? Infinity)) return { type, via: 'remux' };
+  if (type) return { type, via: 'remux' };
   return !download && isLossless(song) && supports(flac) ? { type: flac, via: 'transcode' } : null;
 }
 
 /** Whether `next` continues `song` on one album and can share its SourceBuffer. */
 export function splices(song: Song, next: Song): boolean {
-  const [type, nextType] = [feedFor(song, 0)?.type, feedFor(next, 0)?.type];
+  const [type, nextType] = [feedFor(song)?.type, feedFor(next)?.type];
   return (
     song.album_id !== null &&
     song.album_id === next.album_id &&
     song.sample_rate === next.sample_rate &&
     type !== undefined &&
+    type !== vorbis &&
     type === nextType
   );
 }

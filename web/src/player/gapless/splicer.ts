@@ -4,7 +4,9 @@ import type { Song } from '../../api/types';
 import { kept } from '../../library/kept.svelte';
 import type { Entry } from '../queue';
 import { feedFor, splices } from './choice';
-import type { Segment } from './remux';
+import type { Segment } from './packager';
+import { prepareStreaming, startOf } from './starts';
+import type { Transfer } from './transfer';
 
 interface Part {
   entry: Entry;
@@ -56,7 +58,8 @@ async function* transcoded(
 }
 
 /**
- * Plays consecutive songs as one Media Source stream, so that each starts at the sample where the last one ends.
+ * Plays a song from any position as a Media Source stream, and joins the following songs of its album, so that each starts
+ * at the sample where the last one ends.
  * After a failure the stream ends early, and the player continues with a plain element.
  */
 export class Splicer {
@@ -64,23 +67,27 @@ export class Splicer {
   readonly parts: Part[];
   /** From the network, whether or not they have become audio yet. */
   receivedBytes = 0;
+  /** Whether the bytes arrive so quickly that playback needs no reserve. */
+  hasHeadroom = false;
   readonly #source = new MediaSource();
   readonly #controller = new AbortController();
   #buffer: SourceBuffer | null = null;
   #feeding = true;
 
-  /** `following` gives the queue's entry after another one. */
+  /** `following` gives the queue's entry after another one. `cannotStart` asks for a plain element instead. */
   constructor(
     private readonly element: HTMLMediaElement,
     first: Entry,
     atS: number,
     private readonly following: (entry: Entry) => Entry | null,
+    private readonly cannotStart: () => void,
   ) {
+    const start = this.#startOf(first.song, atS);
     this.parts = [{ entry: first, originS: 0, lengthS: null }];
     const url = URL.createObjectURL(this.#source);
     void next(this.#source, 'sourceopen').then(() => {
       URL.revokeObjectURL(url);
-      return this.#feed(atS);
+      return this.#feed(atS, start);
     });
     element.src = url;
   }
@@ -126,38 +133,58 @@ export class Splicer {
     return buffered?.length ? buffered.end(buffered.length - 1) : 0;
   }
 
-  async #feed(atS: number): Promise<void> {
+  /** Null unless the song comes from a node, as it is stored. */
+  #startOf(song: Song, atS: number): Transfer | null {
+    if (kept.has(song.id) || feedFor(song)?.via !== 'remux') return null;
+    prepareStreaming().catch(() => {});
+    return startOf(song, atS);
+  }
+
+  async #feed(atS: number, start: Transfer | null): Promise<void> {
     const { signal } = this.#controller;
     let part = this.parts[0];
     try {
-      this.#buffer = this.#source.addSourceBuffer(feedFor(part.entry.song, atS)!.type);
+      this.#buffer = this.#source.addSourceBuffer(feedFor(part.entry.song)!.type);
       this.#source.duration = openDurationS;
       for (let fromS = atS; ; fromS = 0) {
-        const lengthS = await this.#appendSong(part, fromS);
+        const lengthS = await this.#appendSong(part, fromS, start);
         signal.throwIfAborted();
         part.lengthS = lengthS;
         const entry = this.#after(part.entry);
         if (!entry) break;
+        start = this.#startOf(entry.song, 0);
         this.parts.push((part = { entry, originS: roundedUp(part.originS + lengthS), lengthS: null }));
       }
     } catch {
       if (signal.aborted) return;
       if (this.parts.length > 1) return this.#end(this.parts.pop()!.originS);
+      if (start && this.#endS === 0) return this.cannotStart();
     }
     await this.#end(null);
   }
 
+  /** A song without a seek table is read whole only to keep its album gapless. */
+  async #segments(entry: Entry, atS: number, start: Transfer | null): Promise<AsyncGenerator<Segment>> {
+    const { song } = entry;
+    const { signal } = this.#controller;
+    const { type, via } = feedFor(song)!;
+    const received = (bytes: number) => (this.receivedBytes += bytes);
+    if (via === 'transcode') return transcoded(song, atS, signal, counting(received));
+    const joins = atS === 0 && (this.parts.length > 1 || this.#after(entry));
+    if (start && !(joins && (await start.response).status === 404)) {
+      const headroom = (has: boolean) => (this.hasHeadroom = has);
+      return (await prepareStreaming()).stream(song, start, type, signal, { received, headroom });
+    }
+    const url = new URL(audioUrl(song), document.baseURI).href;
+    return (await import('./remux')).remux(url, type, atS, signal, start ? counting(received) : fetch);
+  }
+
   /** Resolves to the song's exact length. */
-  async #appendSong({ entry: { song }, originS }: Part, atS: number): Promise<number> {
+  async #appendSong({ entry, originS }: Part, atS: number, start: Transfer | null): Promise<number> {
+    const { song } = entry;
     const buffer = this.#buffer!;
     const { signal } = this.#controller;
-    const { type, via } = feedFor(song, atS)!;
-    const url = new URL(audioUrl(song), document.baseURI).href;
-    const fetchFn = kept.has(song.id) ? fetch : counting((bytes) => (this.receivedBytes += bytes));
-    const segments =
-      via === 'remux'
-        ? (await import('./remux')).remux(url, type, atS, signal, fetchFn)
-        : transcoded(song, atS, signal, fetchFn);
+    const segments = await this.#segments(entry, atS, start);
     let last: Segment | null = null;
     for await (const segment of segments) {
       signal.throwIfAborted();
@@ -168,7 +195,7 @@ export class Splicer {
         if (segment.trimmed) buffer.appendWindowStart = originS;
       }
       if (segment.trimmed && segment.lengthS !== null) buffer.appendWindowEnd = originS + segment.lengthS;
-      await this.#append(segment.bytes);
+      if (segment.bytes.length > 0) await this.#append(segment.bytes);
       last = segment;
     }
     const lengthS = last?.lengthS ?? this.#endS - originS;

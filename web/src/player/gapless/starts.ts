@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// The first seconds of songs, fetched before the listener asks for them.
+//
+// A guess costs three seconds of audio, which are refunded if the song is played. Listening earns a twentieth of its
+// length, so guesses that were wrong stay a small part of the bytes. One guess loads at a time, and none on a link that
+// the music needs.
+import { segmentUrl } from '../../api/client';
+import type { Song } from '../../api/types';
+import { connection } from '../../library/connection.svelte';
+import { kept } from '../../library/kept.svelte';
+import { link } from '../quality/link';
+import { kbpsOf } from '../transcoding';
+import { feedFor } from './choice';
+import { supply, Transfer } from './transfer';
+
+const startsMax = 12;
+const guessS = 3;
+const budgetMaxS = 30 * guessS;
+const earnedPerS = 0.05;
+/** A guess that takes longer than it plays is in the way. */
+const guessMs = 1000 * guessS;
+
+/** By URL, the least recently used first. */
+const starts = new Map<string, { transfer: Transfer; isGuess: boolean }>();
+let budgetS = budgetMaxS;
+let guessing: Transfer | null = null;
+let waiting: Song | null = null;
+
+/** A node without seek tables ignores the position, and would send the whole file. */
+export const requestSegment = (url: string, init: RequestInit = {}): Transfer =>
+  new Transfer(url, init, (response) => response.headers.get('Content-Type') === 'application/vnd.kadenza.segment');
+
+function remember(url: string, transfer: Transfer, isGuess: boolean): Transfer {
+  starts.delete(url);
+  starts.set(url, { transfer, isGuess });
+  if (starts.size > startsMax) starts.delete(starts.keys().next().value!);
+  return transfer;
+}
+
+/** The first segment for playing a song from `atS`. */
+export function startOf(song: Song, atS: number): Transfer {
+  const url = segmentUrl(song, { at_ms: Math.floor(atS * 1000) });
+  if (atS > 0) return requestSegment(url);
+  const known = starts.get(url);
+  if (known?.isGuess) budgetS += guessS;
+  waiting = null;
+  return remember(url, known && known.transfer.state !== 'failed' ? known.transfer : requestSegment(url), false);
+}
+
+/** Loads the code that feeds a song to the browser. */
+export const prepareStreaming = () => import('./stream');
+
+function mayGuess(song: Song): boolean {
+  const savesData = (navigator as { connection?: { saveData?: boolean } }).connection?.saveData;
+  const isSlow = link.busy || link.kbps !== null || (supply.kbps > 0 && supply.kbps < 2 * kbpsOf(song));
+  const isStreamed = !song.missing && !song.removed && !kept.has(song.id) && feedFor(song)?.via === 'remux';
+  return isStreamed && connection.reachable && !savesData && !isSlow && budgetS >= guessS;
+}
+
+/** The listener may play this song next. With `waits`, it is fetched after the guess that is loading. */
+export function predict(song: Song, waits = true): void {
+  const url = segmentUrl(song, { at_ms: 0 });
+  if (starts.has(url) || !mayGuess(song)) return;
+  if (guessing) {
+    if (waits) waiting = song;
+    return;
+  }
+  budgetS -= guessS;
+  guessing = remember(url, requestSegment(url, { priority: 'low' }), true);
+  guessing.abortAfter(guessMs);
+  void guessing.ended.then(() => {
+    const next = waiting;
+    guessing = waiting = null;
+    if (next) predict(next);
+  });
+  prepareStreaming().catch(() => {});
+}
+
+/** Call as music plays. */
+export function earn(playedS: number): void {
+  budgetS = Math.min(budgetMaxS, budgetS + earnedPerS * playedS);
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Signs that the listener is about to play a song.
+import { untrack } from 'svelte';
+
+import type { Song } from '../api/types';
+import { predict, prepareStreaming } from './gapless/starts';
+import { player } from './player.svelte';
+
+/** A pointer that only crosses a row stays for less. */
+const restMs = 80;
+let timer: ReturnType<typeof setTimeout> | undefined;
+
+/** Fetches the beginning of a song, unless choosing it would not play that on this device. */
+export function expectSong(song: Song | undefined): void {
+  untrack(() => {
+    if (song && player.shared?.sounds !== false && !player.onlyAdds && player.resumeAt(song) === 0) predict(song);
+  });
+}
+
+/** Event handlers for an element that plays `song`. A finger enters it by touching it. */
+export function playIntent(song: () => Song | undefined) {
+  const expectAfter = (ms: number) => {
+    clearTimeout(timer);
+    timer = setTimeout(() => expectSong(song()), ms);
+  };
+  return {
+    onpointerenter: ({ pointerType }: PointerEvent) => expectAfter(pointerType === 'mouse' ? restMs : 0),
+    onpointerleave: () => clearTimeout(timer),
+  };
+}
+
+for (const type of ['pointermove', 'pointerdown'])
+  addEventListener(type, () => prepareStreaming().catch(() => {}), { once: true, passive: true });
