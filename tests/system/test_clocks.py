@@ -87,5 +87,4 @@ def test_certificates_issued_in_the_future_are_replaced(hosts):
 
 def test_timed_waits_can_follow_the_monotonic_clock():
     """Without this function, std::condition_variable waits by the wall clock. A test cannot set the kernel's."""
-    imports = subprocess.run(["nm", "--dynamic", "--undefined-only", BINARY], check=True, capture_output=True, text=True)
-    assert "pthread_cond_clockwait" in imports.stdout
+    assert b"pthread_cond_clockwait" in subprocess.check_output(["nm", "--dynamic", "--undefined-only", BINARY])

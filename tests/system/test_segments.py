@@ -26,7 +26,7 @@ def make(folder, suffix):
     path = folder / f"song.{suffix}"
     signal = f"aevalsrc='0.2*sin(900*t)+between(t,8,16)*0.5*(random(0)-0.5)':d={SECONDS}:s=48000"
     signal += f",atrim=end_sample={SAMPLES}"
-    subprocess.run(["ffmpeg", "-nostdin", "-v", "error", "-f", "lavfi", "-i", signal, *FORMATS[suffix], path], check=True)
+    subprocess.check_call(["ffmpeg", "-nostdin", "-v", "error", "-f", "lavfi", "-i", signal, *FORMATS[suffix], path])
     file = mutagen.File(path)
     filler = os.urandom(COVER_BYTES)
     if suffix == "flac":

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What a worker that a file has taken over may write to the node, and the tiles that a worker is sent.
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 
-#include <chrono>
 #include "services/media/messages.hpp"
 
 namespace media = kadenza::services::media;

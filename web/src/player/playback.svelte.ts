@@ -219,7 +219,9 @@ export class Playback {
     if ('audioSession' in navigator) (navigator.audioSession as { type: string }).type = 'playback';
     const following = (entry: Entry): Entry | null => this.source.following(entry);
     const seeksExactly = (): boolean => this.source.seeksExactly?.() ?? false;
-    this.#decks = [0, 1].map((index) => new Deck(following, seeksExactly, () => this.#startElement(this.#decks[index])));
+    this.#decks = [0, 1].map(
+      (index) => new Deck(following, seeksExactly, () => this.#startElement(this.#decks[index])),
+    );
     this.applyVolume();
     for (const deck of this.#decks) {
       deck.element.addEventListener('progress', () => deck === this.#deck && (this.#progressAt = performance.now()));
