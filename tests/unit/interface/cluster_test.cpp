@@ -124,7 +124,8 @@ TEST_F(ClusterCommands, NodesAreNamedAsThePersonDid) {
   {
     ScriptedNode node(
         data_.path(),
-        "{\"result\":{\"id\":\"i\",\"name\":\"attic\",\"unreached\":[{\"name\":\"cellar\"}]}}\n");
+        R"({"result":{"id":"i","name":"attic","signed_out":false,"admins":["ana"],"unreached":[{"name":"cellar"}]}})"
+        "\n");
     const Ended ended = run({"cluster", "remove", "atti"});
     EXPECT_EQ(ended.code, 0);
     EXPECT_NE(ended.out.find("attic"), std::string::npos);

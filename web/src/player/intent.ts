@@ -8,6 +8,8 @@ import { player } from './player.svelte';
 
 /** A pointer that only crosses a row stays for less. */
 const restMs = 80;
+/** A finger that scrolls has left by then, and one that taps has not. */
+const touchMs = 40;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 /** Fetches the beginning of a song, unless choosing it would not play that on this device. */
@@ -24,7 +26,7 @@ export function playIntent(song: () => Song | undefined) {
     timer = setTimeout(() => expectSong(song()), ms);
   };
   return {
-    onpointerenter: ({ pointerType }: PointerEvent) => expectAfter(pointerType === 'mouse' ? restMs : 0),
+    onpointerenter: ({ pointerType }: PointerEvent) => expectAfter(pointerType === 'mouse' ? restMs : touchMs),
     onpointerleave: () => clearTimeout(timer),
   };
 }

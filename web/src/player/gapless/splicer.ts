@@ -137,7 +137,9 @@ export class Splicer {
   #startOf(song: Song, atS: number): Transfer | null {
     if (kept.has(song.id) || feedFor(song)?.via !== 'remux') return null;
     prepareStreaming().catch(() => {});
-    return startOf(song, atS);
+    const start = startOf(song, atS);
+    this.#controller.signal.addEventListener('abort', () => start.abortAfter());
+    return start;
   }
 
   async #feed(atS: number, start: Transfer | null): Promise<void> {

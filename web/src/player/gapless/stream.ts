@@ -73,8 +73,10 @@ class SongBytes {
     if (this.#position >= end) return [requestSegment(segmentUrl(song, { at_byte: this.#position })), true];
     const fastBytes = Math.min(Math.max(125 * supply.kbps * rangeS, rangeBytesMin), rangeBytesMax);
     const last = Math.min(end, this.#position + Math.round(this.#isFast ? fastBytes : slowRangeBytes)) - 1;
-    const continues = ({ status, headers }: Response) =>
-      status === 206 && headers.get('ETag')!.includes(head.audio_hash);
+    // The worker's copy of a song that has been downloaded meanwhile has no tag.
+    const continues = ({ headers }: Response) =>
+      !!headers.get('Content-Range')?.endsWith(`/${song.size}`) &&
+      (headers.get('ETag')?.includes(head.audio_hash) ?? true);
     return [new Transfer(audioUrl(song), { headers: { Range: `bytes=${this.#position}-${last}` } }, continues), false];
   }
 

@@ -8,7 +8,7 @@ const linkKbpsMax = 100_000;
 /** Aborting closes the connection, and a new one costs two round trips. So a response gets this long to end. */
 const drainMs = 1_000;
 
-/** The rate in kbit/s at which audio has last arrived; 0 until it is known. */
+/** The rate in kbit/s at which audio has last arrived; 0 while that is unknown. */
 export const supply = { kbps: 0 };
 
 /** One response, which is read to its end whether or not anybody waits for it, and can be read again. */
@@ -72,7 +72,7 @@ export class Transfer {
       first ??= { atMs: performance.now(), bytes: this.bytes };
       if (this.bytes - first.bytes >= timedBytesMin) {
         this.kbps = (8 * (this.bytes - first.bytes)) / Math.max(0.1, performance.now() - first.atMs);
-        if (this.kbps < linkKbpsMax) supply.kbps = this.kbps;
+        supply.kbps = this.kbps < linkKbpsMax ? this.kbps : 0;
       }
       this.#wake();
     }

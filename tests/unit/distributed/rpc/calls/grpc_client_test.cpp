@@ -21,6 +21,7 @@ TEST(GrpcClient, IsServedWithAMembersCertificate) {
   const TestAuthority authority;
   ServingNode there(authority);
   const auto key = *identity::NodeKey::generate();
+  there.who->versions().note(key.id(), kOldestPeerVersion);  // such a client announces none
   const kadenza::testing::TemporaryFolder folder;
   write(folder.path() / "authorities.pem", authority.pem());
   write(folder.path() / "certificate.pem", authority.certify(key));
