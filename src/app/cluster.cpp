@@ -497,6 +497,14 @@ Task<void> Cluster::copy_web_authority() {
 }
 
 Task<Result<void>> Cluster::check_removal(enrolment::Member member) {
+  if (status_->is_outdated(member.id)) {
+    co_return fail(
+        Errc::kConflict,
+        core::message("removal_of_outdated_member",
+                      "{} is offline only until it is upgraded, and may have songs that no other node "
+                      "has. Upgrade it first, or add --yes to give it up.",
+                      member.name));
+  }
   enrolment::RemovalFacts facts{.member = std::move(member), .members = membership_->members()};
   const operations::MemberProbe probe = co_await core::await_on(
       asio::make_strand(options_.io), [this] { return operations::probe_members(*this, *options_.clock); });

@@ -290,7 +290,14 @@ void Music::Parts::open_view() {
   members = std::make_unique<MemberBook>(options.cluster.document(), member->directory(), member->peers(),
                                          clock, timers, boost::asio::make_strand(options.io));
   NetworkView::Above above;
-  above.members = [this] { return members->members(options.local.songs().used_bytes()); };
+  above.members = [this] {
+    auto all = members->members(options.local.songs().used_bytes());
+    // Clients would fail over to them.
+    for (auto& one : all) {
+      if (options.cluster.status().is_outdated(one.id)) one.http.clear();
+    }
+    return all;
+  };
   above.holders = [this](core::SongId id, core::Deadline deadline) {
     return song_holders(id, options.local.songs(), member->replicas(), member->directory(),
                         member->settings(), deadline);

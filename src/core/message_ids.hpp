@@ -24,6 +24,7 @@ inline constexpr MessageId kLibraryFolderOffline{"library_folder_offline"};
 inline constexpr MessageId kRemovedNodeCannotRejoin{"removed_node_cannot_rejoin"};
 inline constexpr MessageId kServerCertificateUntrusted{"server_certificate_untrusted"};
 inline constexpr MessageId kSmartPlaylistReferenceUnknown{"smart_playlist_reference_unknown"};
+inline constexpr MessageId kPeerOutdated{"peer_release_outdated"};
 inline constexpr MessageId kSongNodeOffline{"song_node_offline"};
 inline constexpr MessageId kStorageFolderLocked{"storage_folder_locked"};
 inline constexpr MessageId kStoredChunkCorrupt{"stored_chunk_corrupt"};

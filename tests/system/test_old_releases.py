@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A cluster of any release comes up complete when its nodes are upgraded at once, also if one follows a week later.
 Until then that node is refused. Only the previous release shares a cluster with this one."""
+import json
+
 import pytest
 from cluster import Cluster, at_node, id_of, usable_members
 from compatibility import RELEASES
 from disks import problems
-from kadenza import wait_until
-from machines import check_shared, members_report, warnings
+from kadenza import BINARY, wait_until
+from machines import check_shared, members_report, refusal, warnings
 from retention.world import wait_for_none
+from test_folders import add_folder, write_album
 from test_rolling_upgrade import write_personal_data
 
 OUTDATED = "member_release_outdated"
@@ -126,6 +129,26 @@ def test_a_refused_node_returns_with_the_previous_release(world, pre_zones_relea
 
     songs.append(upload(late, next_tune()))
     check_complete(world, songs, unchanged)
+
+
+def test_a_friend_who_has_not_upgraded_is_neither_used_nor_given_up(new_node, pre_zones_released_binary, tmp_path):
+    cluster = Cluster(lambda *options, **more: new_node(*options, **{"binary": pre_zones_released_binary} | more))
+    ana, ben = cluster.grow(2)
+    write_album(tmp_path / "Music", "One", 0, 2)
+    assert ana.stop() == 0
+    ana.binary = BINARY
+    add_folder(ana.start(), tmp_path / "Music")
+
+    wait_named(ana, ben)
+
+    assert [one["http"] for one in ana.json("/network")["nodes"] if one["name"] == ben.name] == [[]]
+    removal = at_node(ana, "cluster", "remove", ben.name)
+    assert removal.returncode != 0 and "Upgrade it first" in " ".join(removal.stderr.split())
+    token = json.loads(at_node(ana, "cluster", "invite", "--replace", ben.name, "--yes", "--json").stdout)["token"]
+    successor = cluster.add(start=False, token=token)
+    successor.binary = BINARY
+    assert "still running" in refusal(successor)
+    assert id_of(ben) in member_ids(ana)
 
 
 def test_a_node_of_the_previous_release_joins_a_new_cluster(new_node, previous_released_binary, next_tune):

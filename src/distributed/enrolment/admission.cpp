@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "core/blocking.hpp"
+#include "core/message_ids.hpp"
 #include "distributed/cluster/operators.hpp"
 #include "distributed/connectivity/successor_search.hpp"
 #include "distributed/peers/node_methods.hpp"
@@ -91,7 +92,7 @@ core::Task<core::Result<void>> Admission::check_replaceable(core::NodeId old, st
   }
   const core::Deadline deadline = parts_.clock.now() + kOldNodeTimeout;
   const auto online = co_await peers::reach(parts_.peers, parts_.find_contact, old, deadline);
-  if (online) co_return in_use;
+  if (online || online.error().detail.is(core::message_ids::kPeerOutdated)) co_return in_use;
   co_return core::Result<void>();
 }
 

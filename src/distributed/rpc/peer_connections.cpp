@@ -13,6 +13,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "core/await_tuple.hpp"
+#include "core/message_ids.hpp"
 #include "distributed/rpc/peer.hpp"
 #include "node.pb.h"
 
@@ -131,7 +132,9 @@ core::Task<peers::Answer> PeerConnections::call(kademlia::Contact to, std::strin
       versions.note(to.id, description.version());
     // Callers take any reply for a sign that the node is online.
     if (versions.admission(to.id) == Admission::kRefused)
-      co_return core::fail(Errc::kUnavailable, std::string(tls::describe(Refusal::kOldRelease)));
+      co_return core::fail(Errc::kUnavailable,
+                           core::message(core::message_ids::kPeerOutdated,
+                                         "its release of Kadenza is too old for this cluster"));
   }
   co_return reply;
 }

@@ -51,6 +51,10 @@ void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
 NodeAnswer confirm_and_prune(const CommandLine& line, const FolderOptions& options,
                              boost::json::object params, Console& console) {
   params["dry_run"] = options.restore.dry_run;
+  // A node that has not been restarted since an upgrade may ignore the path, but then has no previews either.
+  if (params.contains("path_base32") && !asks_first(line, options)) {
+    if (auto planned = ask_for_preview(line, "prune", params); !planned) return planned;
+  }
   if (asks_first(line, options)) {
     KADENZA_TRY(auto planned, ask_for_preview(line, "prune", params));
     print_preview(preview_in(planned), console.err);

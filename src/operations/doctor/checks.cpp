@@ -249,7 +249,6 @@ const core::Message* outdated_reason(const ClusterFacts& cluster, const core::No
 }
 
 void check_versions(const NodeFacts& facts, Check check) {
-  add_warnings(facts, "old_release", check);
   const auto& versions = facts.cluster->versions;
   const std::string& own = versions.at(facts.cluster->network.self);
   for (const auto& member : facts.cluster->network.members) {
@@ -469,10 +468,12 @@ void check_paths(const NodeFacts& facts, Check check) {
     return !member.self && cluster.versions.contains(member.id);
   };
   const auto should_respond = [&](const core::NetworkMember& member) {
-    return !member.self && !cluster.without_replicas.contains(member.id) &&
-           outdated_reason(cluster, member.id) == nullptr;
+    return !member.self && !cluster.without_replicas.contains(member.id);
   };
-  if (std::ranges::any_of(cluster.network.members, should_respond) &&
+  const auto is_awaited = [&](const core::NetworkMember& member) {
+    return should_respond(member) && outdated_reason(cluster, member.id) == nullptr;
+  };
+  if (std::ranges::any_of(cluster.network.members, is_awaited) &&
       std::ranges::none_of(cluster.network.members, responds)) {
     check.warn(core::message(
         "no_member_responds",
@@ -484,11 +485,15 @@ void check_paths(const NodeFacts& facts, Check check) {
         "(--join)."));
   }
   for (const auto& member : cluster.network.members) {
-    if (member.self || outdated_reason(cluster, member.id) != nullptr) continue;
+    if (member.self) continue;
     const bool stores = should_respond(member) && !cluster.pending.contains(member.id);
     const Topic offline{stores ? ProblemKind::kNodeOffline : ProblemKind::kOther, member.id.text(),
                         member.name};
-    if (const auto stalled = cluster.stalled.find(member.id); stalled != cluster.stalled.end()) {
+    if (const auto* reason = outdated_reason(cluster, member.id)) {
+      Finding& refused = check.warn(*reason, offline);
+      refused.risk = copies_at_risk(facts);
+      refused.remedy = *reason;
+    } else if (const auto stalled = cluster.stalled.find(member.id); stalled != cluster.stalled.end()) {
       check
           .warn(
               core::message("member_connection_stalled",

@@ -28,6 +28,9 @@ class ClusterStatus {
       : document_(document), exchange_(exchange), versions_(versions) {}
 
   std::vector<distributed::cluster::Warning> warnings() const;
+  bool is_outdated(const core::NodeId& member) const {
+    return versions_.admission(member) == distributed::rpc::Admission::kRefused;
+  }
 
   /// Returns an object with the fields `feature_level` and `warnings`.
   boost::json::object describe() const;

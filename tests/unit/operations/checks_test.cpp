@@ -53,6 +53,11 @@ TEST_F(DoctorChecks, AnOutdatedMemberIsToBeUpgradedAndNotRestartedOrRemoved) {
         {"old_release", node(number), core::message("member_release_outdated", "old")});
   }
   EXPECT_EQ(problems(), "warning member_release_outdated, warning member_release_outdated");
+  for (const Finding& finding : diagnose(facts_)) {
+    if (!finding.is_problem()) continue;
+    EXPECT_EQ(finding.topic.kind, ProblemKind::kNodeOffline) << "so that it is notified, and status shows it";
+    EXPECT_EQ(finding.remedy, finding.detail);
+  }
 }
 
 TEST_F(DoctorChecks, FreeSpaceLimitsShrinkWithTheDisk) {
