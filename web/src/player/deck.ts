@@ -3,8 +3,9 @@ import { audioUrl } from '../api/client';
 import type { Song } from '../api/types';
 import { kept } from '../library/kept.svelte';
 import { isWebKit, preferences } from '../preferences.svelte';
-import { feedFor, splices } from './gapless/choice';
+import { feedFor, isStreamed, splices } from './gapless/choice';
 import { Splicer } from './gapless/splicer';
+import { hasStart } from './gapless/starts';
 import type { Entry } from './queue';
 import { kbpsOf, mp3, streamLimit, transcodingFor, type Transcoding } from './transcoding';
 
@@ -101,16 +102,25 @@ export class Deck {
     return this.#splicer?.continues ?? false;
   }
 
-  load(entry: Entry, atS = 0, mode: Mode = 'best'): void {
+  /** Whether it has only a song's first seconds, and waits for `release()`. */
+  get cued(): boolean {
+    return this.#splicer?.cued ?? false;
+  }
+  release(): void {
+    this.#splicer?.release();
+  }
+
+  load(entry: Entry, atS = 0, mode: Mode = 'best', cued = false): void {
     const { song } = entry;
     this.#reset(entry);
     this.#mode = mode;
     if (mode === 'best' && this.#suitsSplicer(entry)) {
-      this.#splicer = new Splicer(this.element, entry, atS, this.following, () => {
+      const playPlain = () => {
         const { paused } = this.element;
         this.reload(this.timeS || atS, 'plain');
         if (!paused) this.onReloaded();
-      });
+      };
+      this.#splicer = new Splicer(this.element, entry, atS, this.following, playPlain, cued);
     } else {
       const canPlay = (type: string) => this.element.canPlayType(type) !== '';
       const limit = streamLimit(song);
@@ -127,8 +137,8 @@ export class Deck {
   /** A plain element reads a file's tags and cover first, and only estimates a position in an MP3. */
   #suitsSplicer(entry: Entry): boolean {
     const { song } = entry;
+    if (isStreamed(song)) return true;
     const via = feedFor(song)?.via;
-    if (via === 'remux' && !kept.has(song.id)) return true;
     const next = this.following(entry)?.song;
     if (via && next && splices(song, next)) return true;
     return !!via && song.format === 'mp3' && (song.size <= scannedBytesMax || this.seeksExactly());
@@ -136,7 +146,8 @@ export class Deck {
 
   /** Whether this entry is loaded, and no error has ended it: an element that failed stays silent. */
   holds(key: number): boolean {
-    return this.key === key && this.element.error === null;
+    // The quality may have been changed since a song was cued.
+    return this.key === key && this.element.error === null && (!this.cued || hasStart(this.song!));
   }
 
   unload(): void {

@@ -6,7 +6,7 @@ import { listedAlbum } from '../library/offline';
 import { isIos, preferences } from '../preferences.svelte';
 import { Deck, type Mode } from './deck';
 import { factsOf } from './facts';
-import { earn, predict } from './gapless/starts';
+import { earn, hasStart, predict } from './gapless/starts';
 import { Leveller } from './leveller';
 import * as media from './media_session';
 import { link } from './quality/link';
@@ -19,7 +19,7 @@ const watchMs = 200;
 /** How long before its end the next song is fetched. */
 const prefetchS = 30;
 /** With so much buffered, the playing song can spare the link for the beginnings of the next ones. */
-const predictAfterS = 8;
+const predictAfterS = 4;
 /** Below this the start of the next song is set by a timer of its own. */
 const handoverS = 1;
 /** Playback that gets neither data nor further for this long is reloaded: a stopped worker reports no error. */
@@ -196,7 +196,7 @@ export class Playback {
   }
 
   hasPrefetched(key: number): boolean {
-    return this.#idle?.holds(key) ?? false;
+    return !!this.#idle?.holds(key) && !this.#idle.cued;
   }
 
   applyLevelling(): void {
@@ -304,6 +304,7 @@ export class Playback {
   /** The active deck has become another song. */
   #entered(atS: number): void {
     const deck = this.#deck!;
+    deck.release();
     this.trouble = 'none';
     this.#recovery.reset();
     this.#cutOffAtS = null;
@@ -400,6 +401,8 @@ export class Playback {
   #predict(): void {
     const next = this.source.following(this.source.entry());
     for (const entry of [next, next && this.source.following(next)]) if (entry) predict(entry.song, false);
+    // An element that has its first frames starts without waiting for the page, which is busy after a click.
+    if (next && hasStart(next.song)) this.#prefetch(true);
   }
 
   #watchLink(deck: Deck): void {
@@ -420,13 +423,15 @@ export class Playback {
     return !repeated && endS < (this.song?.duration_ms ?? 0) / 1000 - cutOffS;
   }
 
-  #prefetch(): void {
+  #prefetch(cued = false): void {
     const idle = this.#idle!;
     const entry = this.source.following(this.source.entry());
     // After a handover the other deck is still playing its last moments.
-    if (!entry || !idle.element.paused || (idle.key === entry.key && idle.timeS === 0)) return;
-    idle.load(entry);
-    void this.#level(idle);
+    if (!entry || !idle.element.paused) return;
+    if (idle.key !== entry.key || idle.timeS > 0 || (idle.cued && !cued && !idle.holds(entry.key))) {
+      idle.load(entry, 0, 'best', cued);
+      void this.#level(idle);
+    } else if (!cued) idle.release();
   }
 
   /** Of this song and the prefetched one. A short song keeps most of its length to itself. */

@@ -35,6 +35,9 @@ export function feedFor(song: Song): Feed | null {
   return !download && isLossless(song) && supports(flac) ? { type: flac, via: 'transcode' } : null;
 }
 
+/** Whether it is read from a node in segments, as it is stored. */
+export const isStreamed = (song: Song): boolean => !kept.has(song.id) && feedFor(song)?.via === 'remux';
+
 /** Whether `next` continues `song` on one album and can share its SourceBuffer. */
 export function splices(song: Song, next: Song): boolean {
   const [type, nextType] = [feedFor(song)?.type, feedFor(next)?.type];

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { audioUrl } from '../../api/client';
 import type { Song } from '../../api/types';
-import { kept } from '../../library/kept.svelte';
 import type { Entry } from '../queue';
-import { feedFor, splices } from './choice';
+import { feedFor, isStreamed, splices } from './choice';
 import type { Segment } from './packager';
 import { prepareStreaming, startOf } from './starts';
 import type { Transfer } from './transfer';
@@ -69,19 +68,27 @@ export class Splicer {
   receivedBytes = 0;
   /** Whether the bytes arrive so quickly that playback needs no reserve. */
   hasHeadroom = false;
+  /** Null once the song is wanted beyond its first seconds. */
+  #release: (() => void) | null = null;
+  readonly #wanted: Promise<void>;
   readonly #source = new MediaSource();
   readonly #controller = new AbortController();
   #buffer: SourceBuffer | null = null;
   #feeding = true;
 
-  /** `following` gives the queue's entry after another one. `cannotStart` asks for a plain element instead. */
+  /**
+   * `following` gives the queue's entry after another one. `cannotStart` asks for a plain element instead. A `cued` stream
+   * reads only its first segment until `release()`.
+   */
   constructor(
     private readonly element: HTMLMediaElement,
     first: Entry,
     atS: number,
     private readonly following: (entry: Entry) => Entry | null,
     private readonly cannotStart: () => void,
+    cued = false,
   ) {
+    this.#wanted = new Promise((done) => (cued ? (this.#release = done) : done()));
     const start = this.#startOf(first.song, atS);
     this.parts = [{ entry: first, originS: 0, lengthS: null }];
     const url = URL.createObjectURL(this.#source);
@@ -90,6 +97,15 @@ export class Splicer {
       return this.#feed(atS, start);
     });
     element.src = url;
+  }
+
+  get cued(): boolean {
+    return this.#release !== null;
+  }
+
+  release(): void {
+    this.#release?.();
+    this.#release = null;
   }
 
   /** Whether another song is, or may yet be, part of this stream. */
@@ -133,11 +149,10 @@ export class Splicer {
     return buffered?.length ? buffered.end(buffered.length - 1) : 0;
   }
 
-  /** Null unless the song comes from a node, as it is stored. */
   #startOf(song: Song, atS: number): Transfer | null {
-    if (kept.has(song.id) || feedFor(song)?.via !== 'remux') return null;
+    if (!isStreamed(song)) return null;
     prepareStreaming().catch(() => {});
-    const start = startOf(song, atS);
+    const start = startOf(song, atS, this.#wanted);
     this.#controller.signal.addEventListener('abort', () => start.abortAfter());
     return start;
   }
@@ -150,6 +165,7 @@ export class Splicer {
       this.#source.duration = openDurationS;
       for (let fromS = atS; ; fromS = 0) {
         const lengthS = await this.#appendSong(part, fromS, start);
+        await this.#wanted;
         signal.throwIfAborted();
         part.lengthS = lengthS;
         const entry = this.#after(part.entry);
@@ -175,7 +191,7 @@ export class Splicer {
     const joins = atS === 0 && (this.parts.length > 1 || this.#after(entry));
     if (start && !(joins && (await start.response).status === 404)) {
       const headroom = (has: boolean) => (this.hasHeadroom = has);
-      return (await prepareStreaming()).stream(song, start, type, signal, { received, headroom });
+      return (await prepareStreaming()).stream(song, start, type, signal, { received, headroom, wanted: this.#wanted });
     }
     const url = new URL(audioUrl(song), document.baseURI).href;
     return (await import('./remux')).remux(url, type, atS, signal, start ? counting(received) : fetch);

@@ -7,10 +7,9 @@
 import { segmentUrl } from '../../api/client';
 import type { Song } from '../../api/types';
 import { connection } from '../../library/connection.svelte';
-import { kept } from '../../library/kept.svelte';
 import { link } from '../quality/link';
 import { kbpsOf } from '../transcoding';
-import { feedFor } from './choice';
+import { isStreamed } from './choice';
 import { supply, Transfer } from './transfer';
 
 const startsMax = 12;
@@ -37,13 +36,16 @@ function remember(url: string, transfer: Transfer, isGuess: boolean): Transfer {
   return transfer;
 }
 
-/** The first segment for playing a song from `atS`. */
-export function startOf(song: Song, atS: number): Transfer {
+/** Whether the song's first seconds are here. */
+export const hasStart = (song: Song): boolean =>
+  isStreamed(song) && starts.get(segmentUrl(song, { at_ms: 0 }))?.transfer.state === 'complete';
+
+/** The first segment for playing a song from `atS`. A guess was right once the song is `wanted`. */
+export function startOf(song: Song, atS: number, wanted: Promise<void>): Transfer {
   const url = segmentUrl(song, { at_ms: Math.floor(atS * 1000) });
   if (atS > 0) return requestSegment(url);
   const known = starts.get(url);
-  if (known?.isGuess) budgetS += guessS;
-  waiting = null;
+  if (known?.isGuess) void wanted.then(() => (budgetS += guessS));
   return remember(url, known && known.transfer.state !== 'failed' ? known.transfer : requestSegment(url), false);
 }
 
@@ -53,8 +55,8 @@ export const prepareStreaming = () => import('./stream');
 function mayGuess(song: Song): boolean {
   const savesData = (navigator as { connection?: { saveData?: boolean } }).connection?.saveData;
   const isSlow = link.busy || link.kbps !== null || (supply.kbps > 0 && supply.kbps < 2 * kbpsOf(song));
-  const isStreamed = !song.missing && !song.removed && !kept.has(song.id) && feedFor(song)?.via === 'remux';
-  return isStreamed && connection.reachable && !savesData && !isSlow && budgetS >= guessS;
+  const isAvailable = !song.missing && !song.removed && connection.reachable;
+  return isAvailable && isStreamed(song) && !savesData && !isSlow && budgetS >= guessS;
 }
 
 /** The listener may play this song next. With `waits`, it is fetched after the guess that is loading. */

@@ -15,6 +15,8 @@ export interface Progress {
   received(bytes: number): void;
   /** Whether they arrive at twice the rate at which they play. */
   headroom(has: boolean): void;
+  /** Until then, only the first segment is read. */
+  wanted: Promise<void>;
 }
 
 /** On a fast link a range takes this long, so that the next song never waits behind one. */
@@ -62,6 +64,7 @@ class SongBytes {
         transfer.abortAfter(this.#isFast || transfer.kbps === 0 ? undefined : 0);
       }
       if (this.#position >= this.head.end) return;
+      await this.progress.wanted;
       this.signal.throwIfAborted();
     }
   }
@@ -162,3 +165,11 @@ export async function* stream(
     await pieces.return(undefined);
   }
 }
+
+/** The first call of the muxer takes tens of milliseconds to compile, which the first song should not wait for. */
+async function warmUp(): Promise<void> {
+  const head = { config: '00'.repeat(34), sample_rate: 1, channels: 1 } as Head;
+  const output = await packager('audio/mp4', 'flac', decoderConfig('flac', head));
+  for (const second of [0, 1, 2]) await output.add(new EncodedPacket(new Uint8Array(1), 'key', second, 1));
+}
+warmUp().catch(() => {});

@@ -3,13 +3,20 @@
 
 /** A shorter burst says nothing about a rate. */
 const timedBytesMin = 24_000;
-/** Faster than this is the browser's cache, or a link on which a reserve costs no time. */
+/** A faster response may be from the browser's cache, so it does not replace a slower measurement for a while. */
 const linkKbpsMax = 100_000;
+const measurementMs = 120_000;
 /** Aborting closes the connection, and a new one costs two round trips. So a response gets this long to end. */
 const drainMs = 1_000;
 
 /** The rate in kbit/s at which audio has last arrived; 0 while that is unknown. */
 export const supply = { kbps: 0 };
+let measuredAt = -Infinity;
+
+function noteRate(kbps: number): void {
+  if (kbps < linkKbpsMax) measuredAt = performance.now();
+  if (kbps < linkKbpsMax || performance.now() - measuredAt > measurementMs) supply.kbps = kbps;
+}
 
 /** One response, which is read to its end whether or not anybody waits for it, and can be read again. */
 export class Transfer {
@@ -72,7 +79,7 @@ export class Transfer {
       first ??= { atMs: performance.now(), bytes: this.bytes };
       if (this.bytes - first.bytes >= timedBytesMin) {
         this.kbps = (8 * (this.bytes - first.bytes)) / Math.max(0.1, performance.now() - first.atMs);
-        supply.kbps = this.kbps < linkKbpsMax ? this.kbps : 0;
+        noteRate(this.kbps);
       }
       this.#wake();
     }
