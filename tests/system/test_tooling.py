@@ -78,7 +78,7 @@ def test_clang_tidy_checks_the_units_that_have_changed_since_the_release(tmp_pat
     assert chosen.strip() == units
 
 
-def test_ci_runs_the_media_tests_on_the_release_build_too(tmp_path):
+def test_the_unit_tests_run_on_the_release_build_also_beside_the_sanitizers(tmp_path):
     """Under the sanitizers the media process has no memory limit, and unmaps no libraries."""
     shutil.copy(REPOSITORY / "test", tmp_path)
     (tmp_path / "scripts").mkdir()
@@ -88,8 +88,8 @@ def test_ci_runs_the_media_tests_on_the_release_build_too(tmp_path):
         (tmp_path / "scripts" / name).chmod(0o755)
     calls = subprocess.check_output([tmp_path / "test", "unit", "sanitize"], text=True,
                                     env={"PATH": f"{tmp_path}/scripts:/usr/bin:/bin"}).splitlines()
-    assert "build release --target media_test" in calls
-    assert any(call.startswith("ctest --preset release") and call.endswith("-R ^media_test$") for call in calls)
+    assert "build release --target kadenza_unit_tests" in calls
+    assert any(call.startswith("ctest --preset release") and call.endswith("-L ^unit$") for call in calls)
 
 
 @pytest.mark.parametrize("name, start", [

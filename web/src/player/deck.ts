@@ -4,8 +4,8 @@ import type { Song } from '../api/types';
 import { kept } from '../library/kept.svelte';
 import { isWebKit, preferences } from '../preferences.svelte';
 import { feedFor, isStreamed, splices } from './gapless/choice';
-import { Splicer } from './gapless/splicer';
-import { hasStart } from './gapless/starts';
+import { loadStreaming, streaming } from './gapless/lazy';
+import type { Splicer } from './gapless/splicer';
 import type { Entry } from './queue';
 import { kbpsOf, mp3, streamLimit, transcodingFor, type Transcoding } from './transcoding';
 
@@ -58,7 +58,8 @@ export class Deck {
     this.element.preload = 'auto';
     this.element.addEventListener('progress', () => (this.#openingReports += 1));
     // A hidden tab may get a timer only once a minute.
-    for (const type of ['progress', 'suspend', 'canplay']) this.element.addEventListener(type, () => this.#fill?.look());
+    for (const type of ['progress', 'suspend', 'canplay'])
+      this.element.addEventListener(type, () => this.#fill?.look());
     // WebKit allows autoplay per element, once load() has been called on it during a user gesture.
     this.element.load();
   }
@@ -115,17 +116,26 @@ export class Deck {
     this.#reset(entry);
     this.#mode = mode;
     if (mode === 'best' && this.#suitsSplicer(entry)) {
-      const playPlain = () => {
+      const { stream } = this;
+      const restart = (other: Mode) => {
         const { paused } = this.element;
-        this.reload(this.timeS || atS, 'plain');
+        this.reload(this.timeS || atS, other);
         if (!paused) this.onReloaded();
       };
-      this.#splicer = new Splicer(this.element, entry, atS, this.following, playPlain, cued);
+      if (streaming)
+        this.#splicer = new streaming.Splicer(this.element, entry, atS, this.following, () => restart('plain'), cued);
+      else {
+        this.#clearSource();
+        void loadStreaming()
+          .catch(() => null)
+          .then((loaded) => stream === this.stream && restart(loaded ? 'best' : 'plain'));
+      }
     } else {
       const canPlay = (type: string) => this.element.canPlayType(type) !== '';
       const limit = streamLimit(song);
       if (mode === 'mp3') this.transcoding = mp3(limit);
-      else if (this.fellBack || !kept.has(song.id)) this.transcoding = transcodingFor(song, limit, canPlay, this.fellBack);
+      else if (this.fellBack || !kept.has(song.id))
+        this.transcoding = transcodingFor(song, limit, canPlay, this.fellBack);
       this.reduced = preferences.quality === 'auto' && limit !== null && this.transcoding !== null;
       const offsetMs = this.transcoding ? Math.floor(atS * 1000) : 0;
       this.#offsetS = offsetMs / 1000;
@@ -147,11 +157,15 @@ export class Deck {
   /** Whether this entry is loaded, and no error has ended it: an element that failed stays silent. */
   holds(key: number): boolean {
     // The quality may have been changed since a song was cued.
-    return this.key === key && this.element.error === null && (!this.cued || hasStart(this.song!));
+    return this.key === key && this.element.error === null && (!this.cued || streaming!.hasStart(this.song!));
   }
 
   unload(): void {
     this.#reset(null);
+    this.#clearSource();
+  }
+
+  #clearSource(): void {
     this.element.removeAttribute('src');
     this.element.load();
   }
@@ -208,7 +222,8 @@ export class Deck {
     const target = seconds + this.#originS;
     this.stream = {};
     if (this.transcoding) this.reload(seconds, this.retryMode);
-    else if (this.#splicer && this.#bufferedUntil(target) === null) this.reload(seconds, 'best');
+    else if (this.#splicer ? this.#bufferedUntil(target) === null : this.element.src === '')
+      this.reload(seconds, 'best');
     else this.element.currentTime = target;
   }
 
@@ -304,7 +319,8 @@ export class Deck {
 
   #bufferedUntil(time: number): number | null {
     const { buffered } = this.element;
-    for (let i = 0; i < buffered.length; i += 1) if (buffered.start(i) <= time + 0.1 && time <= buffered.end(i)) return buffered.end(i);
+    for (let i = 0; i < buffered.length; i += 1)
+      if (buffered.start(i) <= time + 0.1 && time <= buffered.end(i)) return buffered.end(i);
     return null;
   }
 }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Signs that the listener is about to play a song.
-import { untrack } from 'svelte';
-
 import type { Song } from '../api/types';
-import { predict, prepareStreaming } from './gapless/starts';
+import { loadStreaming } from './gapless/lazy';
 import { player } from './player.svelte';
 
 /** A pointer that only crosses a row stays for less. */
@@ -14,9 +12,12 @@ let timer: ReturnType<typeof setTimeout> | undefined;
 
 /** Fetches the beginning of a song, unless choosing it would not play that on this device. */
 export function expectSong(song: Song | undefined): void {
-  untrack(() => {
-    if (song && player.shared?.sounds !== false && !player.onlyAdds && player.resumeAt(song) === 0) predict(song);
-  });
+  if (!song) return;
+  loadStreaming().then(
+    ({ predict }) =>
+      player.shared?.sounds !== false && !player.onlyAdds && player.resumeAt(song) === 0 && predict(song),
+    () => {},
+  );
 }
 
 /** Event handlers for an element that plays `song`. A finger enters it by touching it. */
@@ -30,6 +31,3 @@ export function playIntent(song: () => Song | undefined) {
     onpointerleave: () => clearTimeout(timer),
   };
 }
-
-for (const type of ['pointermove', 'pointerdown'])
-  addEventListener(type, () => prepareStreaming().catch(() => {}), { once: true, passive: true });

@@ -6,7 +6,7 @@ import { listedAlbum } from '../library/offline';
 import { isIos, preferences } from '../preferences.svelte';
 import { Deck, type Mode } from './deck';
 import { factsOf } from './facts';
-import { earn, hasStart, predict } from './gapless/starts';
+import { streaming } from './gapless/lazy';
 import { Leveller } from './leveller';
 import * as media from './media_session';
 import { link } from './quality/link';
@@ -379,7 +379,7 @@ export class Playback {
     if (deck.key === this.source.entry()?.key && this.trouble === 'none') {
       if (deck.timeS !== this.timeS) {
         this.#progressAt = performance.now();
-        earn(watchMs / 1000);
+        streaming?.earn(watchMs / 1000);
       }
       this.timeS = deck.timeS;
       this.durationS = deck.durationS;
@@ -400,9 +400,9 @@ export class Playback {
 
   #predict(): void {
     const next = this.source.following(this.source.entry());
-    for (const entry of [next, next && this.source.following(next)]) if (entry) predict(entry.song, false);
+    for (const entry of [next, next && this.source.following(next)]) if (entry) streaming?.predict(entry.song, false);
     // An element that has its first frames starts without waiting for the page, which is busy after a click.
-    if (next && hasStart(next.song)) this.#prefetch(true);
+    if (next && streaming?.hasStart(next.song)) this.#prefetch(true);
   }
 
   #watchLink(deck: Deck): void {

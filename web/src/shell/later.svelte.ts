@@ -6,6 +6,7 @@ import { genres, items } from '../api/client';
 import { watchOwnNode } from '../failover/watch.svelte';
 import { roots } from '../folders/roots.svelte';
 import { connection } from '../library/connection.svelte';
+import { loadStreaming } from '../player/gapless/lazy';
 import { session } from '../session.svelte';
 import { warnOfEviction } from '../welcome/eviction.svelte';
 import { emptyPlaces } from './shown.svelte';
@@ -29,6 +30,10 @@ function findEmptyPlaces(): void {
 export function start(): void {
   watchOwnNode();
   warnOfEviction();
+  const loading = loadStreaming();
+  loading.catch(() => {});
+  for (const type of ['pointermove', 'pointerdown', 'keydown'])
+    addEventListener(type, () => loading.then(({ prepareMuxer }) => prepareMuxer()).catch(() => {}), { once: true });
   $effect(() => {
     if (session.isAdmin || !connection.reachable) return;
     const refresh = (): void => void (document.hidden || findEmptyPlaces());

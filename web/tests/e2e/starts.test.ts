@@ -51,12 +51,17 @@ interface Read {
 }
 
 /** The page of the song's album, and its requests for audio. */
-async function open(song: Song, before?: () => void): Promise<{ page: Page; reads: Read[] }> {
+async function open(
+  song: Song,
+  before?: () => void,
+  route?: (page: Page) => Promise<unknown>,
+): Promise<{ page: Page; reads: Read[] }> {
   const { page, context } = await visitor(browser, { serviceWorkers: 'block' });
   await tapOutput(context);
   await listen(page);
   await page.addInitScript(() => localStorage.setItem('kadenza.preferences', '{"levelling":false,"autoplay":false}'));
   if (before) await page.addInitScript(before);
+  await route?.(page);
   const reads: Read[] = [];
   page.on('request', (request) => {
     const { pathname, searchParams } = new URL(request.url());
@@ -138,6 +143,20 @@ it('guesses nothing with Save-Data', async () => {
   await row(page, album[1]).click();
   await playsFor(page, 1);
   expect(new Set(reads.map(({ song }) => song))).toEqual(new Set([album[1].id]));
+});
+
+it('starts a song that is chosen before the code for streaming has arrived', async () => {
+  let arrive = () => {};
+  const held = new Promise<void>((done) => (arrive = done));
+  const { page, reads } = await open(album[0], undefined, (page) =>
+    page.route(/streaming-/, (route) => held.then(() => route.continue())),
+  );
+  await row(page, album[2]).click();
+  await page.locator('.dock', { hasText: album[2].title }).waitFor();
+  expect(reads).toEqual([]);
+  arrive();
+  await playsFor(page, 0.5);
+  expect(startsOf(reads)).toContain(album[2].id);
 });
 
 it('plays the whole file of a song for which the node has no table', async () => {

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { connection } from '../../src/library/connection.svelte';
 import { kept } from '../../src/library/kept.svelte';
+import { loadStreaming } from '../../src/player/gapless/lazy';
 import type { Player } from '../../src/player/player.svelte';
 import { link } from '../../src/player/quality/link';
 import { preferences } from '../../src/preferences.svelte';
@@ -106,23 +107,29 @@ beforeEach(async () => {
   const makeNode = () => {
     const ramp = (value: number, atS: number): object => (gain.ramps.push([value, atS]), gain);
     const gain = {
-      value: 1, ramps: [] as number[][], setValueAtTime: ramp, linearRampToValueAtTime: ramp,
+      value: 1,
+      ramps: [] as number[][],
+      setValueAtTime: ramp,
+      linearRampToValueAtTime: ramp,
       setTargetAtTime: (value: number) => (gain.value = value),
       cancelScheduledValues: (): object => Object.assign(gain, { ramps: [] }),
     };
     return { connect: (to: unknown) => to, gain };
   };
-  vi.stubGlobal('AudioContext', class {
-    state = 'running';
-    currentTime = 0;
-    constructor() {
-      announced = audioSession.type;
-      contexts.push(this);
-    }
-    resume = async () => {};
-    createGain = () => gains[gains.push(makeNode()) - 1];
-    createMediaElementSource = makeNode;
-  });
+  vi.stubGlobal(
+    'AudioContext',
+    class {
+      state = 'running';
+      currentTime = 0;
+      constructor() {
+        announced = audioSession.type;
+        contexts.push(this);
+      }
+      resume = async () => {};
+      createGain = () => gains[gains.push(makeNode()) - 1];
+      createMediaElementSource = makeNode;
+    },
+  );
   vi.stubGlobal('Audio', Element);
   vi.stubGlobal('HTMLMediaElement', { HAVE_FUTURE_DATA: 3 });
   vi.stubGlobal('MediaError', { MEDIA_ERR_DECODE: 3, MEDIA_ERR_SRC_NOT_SUPPORTED: 4 });
@@ -131,6 +138,7 @@ beforeEach(async () => {
   vi.stubGlobal('addEventListener', () => {});
   vi.stubGlobal('requestAnimationFrame', () => {});
   vi.stubGlobal('fetch', async () => new Response('{}', { status: 404 }));
+  await loadStreaming();
   player = await newPlayer();
   player.playSongs([song('a'), song('b'), song('c')]);
 });
@@ -194,12 +202,20 @@ it('builds a reserve after a stall before it plays on, and claims the link until
     await vi.advanceTimersByTimeAsync(700);
     states.push([active().playbackRate, player.waiting, link.busy]);
   }
-  expect(states).toEqual([[0, true, false], [0, true, true], [1, false, true], [1, false, true], [1, false, false]]);
+  expect(states).toEqual([
+    [0, true, false],
+    [0, true, true],
+    [1, false, true],
+    [1, false, true],
+    [1, false, false],
+  ]);
 });
 
 /** A FLAC of 1,000 kbit/s stalls at 10 s, and arrives at 400 kbit/s. */
 async function drain(sources: () => Response): Promise<void> {
-  vi.stubGlobal('fetch', async (url: string) => (url.endsWith('/sources') ? sources() : new Response('{}', { status: 404 })));
+  vi.stubGlobal('fetch', async (url: string) =>
+    url.endsWith('/sources') ? sources() : new Response('{}', { status: 404 }),
+  );
   player.playSongs(['a', 'b'].map((id) => song(id, { format: 'flac', bit_rate: 1_000_000 })));
   await comeTo(10);
   for (let step = 0; step < 10 && !active().url.includes('transcode'); step += 1) {
@@ -300,7 +316,8 @@ it.each([200, 503])('keeps one gain through a long album when its loudness is an
   vi.stubGlobal('fetch', async (url: string) =>
     url.includes('/loudness')
       ? Response.json({ integrated_lufs: -8, album_peak: 1 }, { status })
-      : Response.json({ loudness: { integrated_lufs: lufs, true_peak: 0.5 }, waveform: [] }));
+      : Response.json({ loudness: { integrated_lufs: lufs, true_peak: 0.5 }, waveform: [] }),
+  );
   player.playSongs(Array.from({ length: 30 }, (_, index) => song(`${status}-${index}`, { album_id: 'long' })));
   for (let track = 0; track < 29; track += 1) {
     await vi.advanceTimersByTimeAsync(lookMs);
@@ -313,7 +330,12 @@ it.each([200, 503])('keeps one gain through a long album when its loudness is an
 it.each([1, 3])('applies the loudness that a slow node reports after the start of %i songs', async (length) => {
   vi.stubGlobal('fetch', async () => {
     await new Promise((done) => setTimeout(done, 6_000));
-    return Response.json({ integrated_lufs: -4, album_peak: 1, loudness: { integrated_lufs: -4, true_peak: 1 }, waveform: [] });
+    return Response.json({
+      integrated_lufs: -4,
+      album_peak: 1,
+      loudness: { integrated_lufs: -4, true_peak: 1 },
+      waveform: [],
+    });
   });
   const gainDb = () => 20 * Math.log10(gains[1 + 2 * elements.indexOf(active())].gain.value);
   player.playSongs(Array.from({ length }, (_, index) => song(`slow-${length}-${index}`, { album_id: 'slow' })));
@@ -448,7 +470,10 @@ it('loads a long list as it plays, and plays each song once', async () => {
   vi.stubGlobal('fetch', async (url: string) => {
     const from = Number(/cursor=(\d+)/.exec(url)?.[1]);
     if (!from) return new Response('{}', { status: 404 });
-    return Response.json({ items: all.slice(from, from + 200), next: from + 200 < all.length ? String(from + 200) : null });
+    return Response.json({
+      items: all.slice(from, from + 200),
+      next: from + 200 < all.length ? String(from + 200) : null,
+    });
   });
   player.playShuffled({ songs: all.slice(0, 200), rest: { query: { order: 'random', seed: 1 }, cursor: '200' } });
   const played: string[] = [];
@@ -461,9 +486,15 @@ it('loads a long list as it plays, and plays each song once', async () => {
 
 const similarAre = (ids: string) =>
   vi.stubGlobal('fetch', async (url: string) =>
-    url.includes('/similar') ? Response.json({ items: [...ids].map((id) => song(id)) }) : new Response('{}', { status: 404 }));
+    url.includes('/similar')
+      ? Response.json({ items: [...ids].map((id) => song(id)) })
+      : new Response('{}', { status: 404 }),
+  );
 
-it.each([[false, 'abc'], [true, 'abcxyaxyax']])('with autoplay %s, plays %s', async (autoplay, expected) => {
+it.each([
+  [false, 'abc'],
+  [true, 'abcxyaxyax'],
+])('with autoplay %s, plays %s', async (autoplay, expected) => {
   similarAre('axy');
   player.setAutoplay(autoplay);
   let played = '';
@@ -484,7 +515,9 @@ it('starts a radio without restarting the song', async () => {
 });
 
 it('skips the songs of an offline node at once, and stops after a whole queue of them', async () => {
-  vi.stubGlobal('fetch', async () => Response.json({ message_id: 'song_node_offline', message_args: ['attic'] }, { status: 503 }));
+  vi.stubGlobal('fetch', async () =>
+    Response.json({ message_id: 'song_node_offline', message_args: ['attic'] }, { status: 503 }),
+  );
   player.cycleRepeat();
   for (const id of 'abc') {
     expect(heard()).toEqual([id]);
@@ -595,10 +628,16 @@ it('knows the list that it plays, through Up next and a reload, until other musi
   expect(player.context).toBeNull();
 });
 
-it.each([[undefined, ['z', 'm']], [song('m'), ['m', 'z']]])('plays a genre in a random order, after the song that was picked', async (first, order) => {
+it.each([
+  [undefined, ['z', 'm']],
+  [song('m'), ['m', 'z']],
+])('plays a genre in a random order, after the song that was picked', async (first, order) => {
   const [lists, { player }] = [await import('../../src/player/lists'), await import('../../src/player/player.svelte')];
   vi.stubGlobal('fetch', async (url: string) =>
-    /genre=Folk.*order=random/.test(url) ? Response.json({ items: [song('z'), song('m')], next: null }) : new Response('{}', { status: 404 }));
+    /genre=Folk.*order=random/.test(url)
+      ? Response.json({ items: [song('z'), song('m')], next: null })
+      : new Response('{}', { status: 404 }),
+  );
   lists.playGenre({ path: 'genre/Folk', name: 'Folk' }, 'Folk', false, first);
   await vi.waitFor(() => expect(player.queue.entries.map((entry) => entry.song.id)).toEqual(order));
   expect(player.queue.unshuffled).toBeNull();
@@ -629,7 +668,14 @@ it.each([
   player.add([song('f')], 'last');
   expect(heard()).toEqual(expected);
   const [out, into] = [gains[2].gain, gains[4].gain];
-  expect([out.ramps.at(-1), into.ramps.at(-1)]).toEqual(expected.length > 1 ? [[0, 6], [1, 6]] : [undefined, undefined]);
+  expect([out.ramps.at(-1), into.ramps.at(-1)]).toEqual(
+    expected.length > 1
+      ? [
+          [0, 6],
+          [1, 6],
+        ]
+      : [undefined, undefined],
+  );
   elements[0].end();
   await comeTo(lengthS - 20);
   expect(out.ramps, 'its next song is not faded out').toEqual([]);

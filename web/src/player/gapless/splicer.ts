@@ -4,7 +4,7 @@ import type { Song } from '../../api/types';
 import type { Entry } from '../queue';
 import { feedFor, isStreamed, splices } from './choice';
 import type { Segment } from './packager';
-import { prepareStreaming, startOf } from './starts';
+import { prepareMuxer, startOf } from './starts';
 import type { Transfer } from './transfer';
 
 interface Part {
@@ -151,7 +151,7 @@ export class Splicer {
 
   #startOf(song: Song, atS: number): Transfer | null {
     if (!isStreamed(song)) return null;
-    prepareStreaming().catch(() => {});
+    prepareMuxer().catch(() => {});
     const start = startOf(song, atS, this.#wanted);
     this.#controller.signal.addEventListener('abort', () => start.abortAfter());
     return start;
@@ -191,7 +191,7 @@ export class Splicer {
     const joins = atS === 0 && (this.parts.length > 1 || this.#after(entry));
     if (start && !(joins && (await start.response).status === 404)) {
       const headroom = (has: boolean) => (this.hasHeadroom = has);
-      return (await prepareStreaming()).stream(song, start, type, signal, { received, headroom, wanted: this.#wanted });
+      return (await prepareMuxer()).stream(song, start, type, signal, { received, headroom, wanted: this.#wanted });
     }
     const url = new URL(audioUrl(song), document.baseURI).href;
     return (await import('./remux')).remux(url, type, atS, signal, start ? counting(received) : fetch);

@@ -10,7 +10,7 @@ import { connection } from '../../library/connection.svelte';
 import { link } from '../quality/link';
 import { kbpsOf } from '../transcoding';
 import { isStreamed } from './choice';
-import { supply, Transfer } from './transfer';
+import { requestSegment, supply, type Transfer } from './transfer';
 
 const startsMax = 12;
 const guessS = 3;
@@ -24,10 +24,6 @@ const starts = new Map<string, { transfer: Transfer; isGuess: boolean }>();
 let budgetS = budgetMaxS;
 let guessing: Transfer | null = null;
 let waiting: Song | null = null;
-
-/** A node without seek tables ignores the position, and would send the whole file. */
-export const requestSegment = (url: string, init: RequestInit = {}): Transfer =>
-  new Transfer(url, init, (response) => response.headers.get('Content-Type') === 'application/vnd.kadenza.segment');
 
 function remember(url: string, transfer: Transfer, isGuess: boolean): Transfer {
   starts.delete(url);
@@ -49,8 +45,8 @@ export function startOf(song: Song, atS: number, wanted: Promise<void>): Transfe
   return remember(url, known && known.transfer.state !== 'failed' ? known.transfer : requestSegment(url), false);
 }
 
-/** Loads the code that feeds a song to the browser. */
-export const prepareStreaming = () => import('./stream');
+/** Loads the library that wraps packets, which is as large as the first view. */
+export const prepareMuxer = () => import('./stream');
 
 function mayGuess(song: Song): boolean {
   const savesData = (navigator as { connection?: { saveData?: boolean } }).connection?.saveData;
@@ -75,7 +71,7 @@ export function predict(song: Song, waits = true): void {
     guessing = waiting = null;
     if (next) predict(next);
   });
-  prepareStreaming().catch(() => {});
+  prepareMuxer().catch(() => {});
 }
 
 /** Call as music plays. */

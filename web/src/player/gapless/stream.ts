@@ -7,8 +7,7 @@ import type { Song } from '../../api/types';
 import { kbpsOf } from '../transcoding';
 import { joined, parserFor, type Head, type Packet } from './frames';
 import { mp3DecoderDelay, packager, type Segment } from './packager';
-import { requestSegment } from './starts';
-import { supply, Transfer } from './transfer';
+import { requestSegment, supply, Transfer } from './transfer';
 
 /** What the player knows of a song's bytes on their way. */
 export interface Progress {

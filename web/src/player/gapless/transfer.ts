@@ -94,3 +94,7 @@ export class Transfer {
     for (const done of this.#waiting.splice(0)) done();
   }
 }
+
+/** A node without seek tables ignores the position, and would send the whole file. */
+export const requestSegment = (url: string, init: RequestInit = {}): Transfer =>
+  new Transfer(url, init, (response) => response.headers.get('Content-Type') === 'application/vnd.kadenza.segment');

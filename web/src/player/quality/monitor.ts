@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { audioUrl, sources } from '../../api/client';
-import type { Song } from '../../api/types';
+import { sources } from '../../api/client';
 import { preferences } from '../../preferences.svelte';
 import type { Deck } from '../deck';
+import { streaming } from '../gapless/lazy';
 import { kbpsOf } from '../transcoding';
 import { linkAfter, rateOf, songsWithoutTest, unmeasuredKbps, withArrival, type Arrival } from './decision';
 import { link } from './link';
@@ -16,35 +16,8 @@ const openingReportsMax = 10;
 /** Downloads pause when less than this is buffered, until twice as much is. */
 const lowBufferS = 10;
 const busyAfterMs = 1_000;
-const testBytes = 512_000;
-const testMs = 2_000;
 /** After a longer pause the device may be on another network. */
 const forgetAfterMs = 600_000;
-
-/** Times the end of the original, which the node has just read for the transcode. Null if that fails. */
-async function speedTest(song: Song): Promise<number | null> {
-  const controller = new AbortController();
-  const timer = setTimeout(() => controller.abort(), 2 * testMs);
-  try {
-    const headers = { Range: `bytes=${Math.max(0, song.size - testBytes)}-` };
-    const response = await fetch(audioUrl(song), { headers, cache: 'no-store', signal: controller.signal });
-    if (!response.ok) return null;
-    const reader = response.body!.getReader();
-    const began = performance.now();
-    let bytes = 0;
-    while (performance.now() - began < testMs) {
-      const { value } = await reader.read();
-      if (!value) break;
-      bytes += value.byteLength;
-    }
-    return (8 * bytes) / Math.max(1, performance.now() - began);
-  } catch {
-    return null;
-  } finally {
-    clearTimeout(timer);
-    controller.abort();
-  }
-}
 
 interface Events {
   /** The link has become too slow for the stream that the deck has loaded. */
@@ -128,7 +101,7 @@ export class LinkMonitor {
     if (this.#skippedTests > 0) return void (this.#skippedTests -= 1);
     this.testing = true;
     const falls = this.#falls;
-    const kbps = await speedTest(deck.song!);
+    const kbps = (await streaming?.speedTest(deck.song!)) ?? null;
     if (kbps !== null && falls === this.#falls) link.kbps = Math.max(kbps, link.kbps ?? 0);
     this.testing = false;
   }
