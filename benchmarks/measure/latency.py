@@ -23,7 +23,8 @@ def row_of(cell: dict[str, Any]) -> Row:
 
 def rows(bench: Any) -> Iterator[Row]:
     # Without npm in between, so that the signal reaches the script, which ends its node and its browser.
-    command = ["node", "tests/bench/latency/run.mjs", "--json", "--samples", str(min(SAMPLES, bench.rounds))]
+    command = ["../scripts/isolate", "node", "tests/bench/latency/run.mjs", "--json"]
+    command += ["--samples", str(min(SAMPLES, bench.rounds))]
     if SMOKE:
         command += ["--links", "lan", "--rows", "next,home"]
     environment = os.environ | {"KADENZA_BIN": os.path.abspath(os.environ["KADENZA_BIN"])}

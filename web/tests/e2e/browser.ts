@@ -12,7 +12,7 @@ export const launchAt = (home: string, ...more: string[]): Promise<Browser> =>
   start('/usr/bin/chromium-headless-shell', home, ['--v8-cache-options=none', ...more]);
 
 /** The whole browser, for measurements. */
-export const launchDesktop = (): Promise<Browser> => start('/usr/bin/chromium', process.env.HOME ?? '/', []);
+export const launchDesktop = (home = process.env.HOME ?? '/'): Promise<Browser> => start('/usr/bin/chromium', home, []);
 
 function start(executablePath: string, home: string, more: string[]): Promise<Browser> {
   return chromium.launch({

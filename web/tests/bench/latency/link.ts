@@ -11,8 +11,6 @@ export interface Shape {
 
 export const lan: Shape = { roundTripMs: 0, mbps: 1000 };
 
-/** TCP and TLS 1.3. */
-const handshakeRoundTrips = 2;
 const packetBytes = 1460;
 /** The relay stops reading from a socket when this much waits for the link. */
 const backlogBytes = 256 * 1024;
@@ -92,8 +90,11 @@ export class Link {
   readonly #server = createServer({ noDelay: true }, (client) => this.#accept(client));
   #connections = 0;
 
-  /** `portFor` names the port of 127.0.0.1 that serves a path. */
-  constructor(private readonly portFor: (path: string) => number) {}
+  /** `portFor` names the port of 127.0.0.1 that serves a path. With TLS, a connection is one exchange without a path. */
+  constructor(
+    private readonly portFor: (path: string) => number,
+    private readonly isTls = false,
+  ) {}
 
   async listen(port: number): Promise<void> {
     await once(this.#server.listen(port, Link.host), 'listening');
@@ -113,6 +114,8 @@ export class Link {
 
   #accept(client: Socket): void {
     const connection = (this.#connections += 1);
+    // Plain HTTP is charged for the handshake of TLS 1.3 too.
+    const handshakeRoundTrips = this.isTls ? 1 : 2;
     const readyAt = performance.now() + handshakeRoundTrips * this.#up.shape.roundTripMs;
     const servers = new Map<number, Socket>();
     let server: Socket | undefined;
@@ -154,8 +157,9 @@ export class Link {
       sent: () => {},
       // Browsers do not pipeline, so a request starts a packet and all that comes back answers it.
       deliver: (bytes) => {
-        const path = /^[A-Z]+ (\/\S*) HTTP\/1\.1\r\n/.exec(bytes.toString('latin1', 0, packetBytes))?.[1];
-        if (path) {
+        const request = /^[A-Z]+ (\/\S*) HTTP\/1\.1\r\n/.exec(bytes.toString('latin1', 0, packetBytes));
+        if (this.isTls ? !server : request) {
+          const path = request?.[1] ?? '';
           this.exchanges.push((exchange = { connection, path, at: Date.now(), bytes: 0 }));
           const port = this.portFor(path);
           servers.set(port, (server = servers.get(port) ?? open(port)));

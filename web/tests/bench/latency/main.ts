@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Playback latency in Debian's Chromium, on three links. Run by `./bench --only latency` and `npm run latency`.
-import type { AddressInfo } from 'node:net';
-import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import type { Song } from '../../../src/api/types';
-import { launchDesktop } from '../../e2e/browser';
-import { KadenzaNode } from '../../e2e/node';
 import { addAlbum, addShelves, type AlbumName } from './library';
-import { lan, Link, type Shape } from './link';
-import { isPlayerPath, serveSite } from './site';
+import { lan, type Shape } from './link';
+import { setups, type OnEnd } from './setups';
 import { homeAgain, inBareElement, inPlayer, session, type Action, type Sample, type Stage } from './visits';
 
 const links: Record<string, Shape & { label: string; column: number }> = {
@@ -31,6 +27,8 @@ interface Row {
   /** One for each link. */
   targets: number[];
   album?: AlbumName;
+  /** By default one node alone. */
+  setup?: keyof typeof setups;
   measure(stage: Stage, songs: Song[]): Promise<Figures>;
 }
 
@@ -87,6 +85,8 @@ const rows: Record<string, Row> = {
   'seek-mp3': start('seek to 80 %, MP3', 'seek', 'mp3'),
   'seek-flac': start('seek to 80 %, FLAC', 'seek', 'flac'),
   'large-cover': start('another song, FLAC with a cover of 2.4 MB', 'another', 'large-cover'),
+  https: { ...start('another song over HTTPS, FLAC', 'another', 'flac'), setup: 'https' },
+  replicas: { ...start('another song from slow replicas, FLAC', 'another', 'flac', [60, 170, 400]), setup: 'replicas' },
   home: {
     label: 'Home on a second visit, with covers',
     unit: 'ms',
@@ -185,41 +185,31 @@ async function measureRow(row: Row, songs: Song[], stage: Omit<Stage, 'shape'>):
   return [row.label, ...cells, chosenLinks.map(({ column }) => row.targets[column]).join(', ')];
 }
 
-async function measure(onEnd: (step: () => unknown) => void): Promise<void> {
-  const node = await KadenzaNode.start({ host: Link.host });
-  onEnd(() => node.destroy());
-  let sitePort = node.port;
-  if (process.env.KADENZA_WEB_DIST) {
-    const policy = (await fetch(`http://127.0.0.1:${node.port}/`)).headers.get('Content-Security-Policy')!;
-    const site = await serveSite(resolve(process.env.KADENZA_WEB_DIST), policy);
-    onEnd(() => site.close());
-    sitePort = (site.address() as AddressInfo).port;
-  }
-  const link = new Link((path) => (isPlayerPath(path) ? sitePort : node.port));
-  await link.listen(node.port);
-  onEnd(() => link.close());
-
-  const albums = new Map<AlbumName | undefined, Song[]>();
-  for (const name of new Set(chosenRows.map(({ album }) => album))) {
-    const songs = await (name ? addAlbum(node, name) : addShelves(node));
-    albums.set(name, songs);
-    if (name) console.error(`album ${name}: ${Math.round(songs[0].bit_rate! / 1000)} kbit/s`);
-  }
-  const browser = await launchDesktop();
-  onEnd(() => browser.close());
+async function measure(onEnd: OnEnd): Promise<void> {
   const table = [['ms (bare element)', ...chosenLinks.map(({ label }) => label), 'target']];
   table.push(table[0].map(() => '---'));
-  for (const row of chosenRows)
-    table.push(await measureRow(row, albums.get(row.album)!, { browser, node, link, listenMs }));
+  for (const [name, setUp] of Object.entries(setups)) {
+    const own = chosenRows.filter(({ setup = 'alone' }) => setup === name);
+    if (own.length === 0) continue;
+    const setup = await setUp(onEnd);
+    const albums = new Map<AlbumName | undefined, Song[]>();
+    for (const album of new Set(own.map((row) => row.album))) {
+      const songs = await setup.add((node) => (album ? addAlbum(node, album) : addShelves(node)));
+      albums.set(album, songs);
+      if (album) console.error(`album ${album}: ${Math.round(songs[0].bit_rate! / 1000)} kbit/s`);
+    }
+    for (const row of own) table.push(await measureRow(row, albums.get(row.album)!, { ...setup, listenMs }));
+    await end();
+  }
   if (!options.json) for (const line of table) console.log(`| ${line.join(' | ')} |`);
 }
 
 const endings: (() => unknown)[] = [];
-let ending: Promise<void> | undefined;
+let ending = Promise.resolve();
 const end = () =>
-  (ending ??= (async () => {
-    for (const step of endings.toReversed()) await step();
-  })());
+  (ending = ending.then(async () => {
+    while (endings.length > 0) await endings.pop()!();
+  }));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => end().then(() => process.exit(130)));
 
 if (options.help) console.log(usage);

@@ -16,6 +16,8 @@ export interface Stage {
   shape: Shape;
   /** How long a song has played before the measured click. */
   listenMs: number;
+  /** Runs before each sample. */
+  prepare?(): Promise<void>;
 }
 
 export type Action = 'first' | 'another' | 'hover' | 'tap' | 'next' | 'seek';
@@ -65,6 +67,7 @@ const listenTo = ({ clickedAt, ms }: Start, forMs: number) => sleep(Math.max(0, 
 
 async function inContext<T>(stage: Stage, options: BrowserContextOptions, use: (page: Page) => Promise<T>): Promise<T> {
   stage.link.reset(lan);
+  await stage.prepare?.();
   const { context, page, complaints } = await visitor(stage.browser, options);
   try {
     await listen(page);
