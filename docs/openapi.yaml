@@ -2820,7 +2820,7 @@ components:
           type: [object, "null"]
           required: [integrated_lufs, true_peak, range_lu, track_gain_db]
           properties:
-            integrated_lufs: { type: number, description: A mono song counts as played on two speakers. }
+            integrated_lufs: { type: number, description: "Of the file's channels. On two speakers a mono song is 3 dB louder." }
             true_peak: { type: number }
             range_lu: { type: number }
             track_gain_db: { type: number }
@@ -2968,7 +2968,7 @@ components:
       properties:
         album_gain_db: { type: [number, "null"] }
         album_peak: { type: [number, "null"] }
-        integrated_lufs: { type: [number, "null"] }
+        integrated_lufs: { type: [number, "null"], description: A mono song counts as played on two speakers. }
     Inspected:
       type: object
       required: [files]

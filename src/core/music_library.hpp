@@ -315,9 +315,9 @@ class MusicLibrary {
   }
   /// LRC or plain UTF-8 text, for parse_lyrics(). kNotFound when the song has none.
   virtual Task<Result<std::string>> lyrics(SongId id, Deadline deadline) = 0;
-  /// kUnavailable while they are not computed yet. The loudness is played_loudness().
+  /// kUnavailable while they are not computed yet.
   virtual Task<Result<DerivedFacts>> derived_facts(SongId id, Deadline deadline) = 0;
-  /// The same loudness, for those of the songs that this node has analysed. Asks no other node. The songs
+  /// played_loudness() of those of the songs that this node has analysed. Asks no other node. The songs
   /// must outlive the call.
   virtual Task<Result<LoudnessById>> local_loudness(std::vector<const Song*> /*songs*/) {
     co_return LoudnessById();

@@ -13,7 +13,6 @@
 #include "core/attachments.hpp"
 #include "core/groups.hpp"
 #include "core/holds.hpp"
-#include "core/loudness.hpp"
 #include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/replication/replicator.hpp"
@@ -292,10 +291,8 @@ Task<Result<core::Image>> DistributedLibrary::collage(std::array<core::Image, co
 Task<Result<core::DerivedFacts>> DistributedLibrary::derived_facts(core::SongId id, core::Deadline deadline) {
   auto local = co_await local_.derived_facts(id, deadline);
   if (local || local.error().code != Errc::kNotFound) co_return local;
-  KADENZA_CO_TRY(const auto known, co_await song(id, deadline));
-  auto facts = co_await remote_->facts(id, deadline);
-  if (facts) facts->loudness = core::played_loudness(facts->loudness, known);
-  co_return facts;
+  KADENZA_CO_TRY_VOID(co_await song(id, deadline));
+  co_return co_await remote_->facts(id, deadline);
 }
 
 Task<Result<core::LoudnessById>> DistributedLibrary::local_loudness(std::vector<const core::Song*> songs) {

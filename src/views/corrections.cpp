@@ -235,7 +235,8 @@ core::Task<Response> get_album_loudness(Environment& environment, Request& reque
   for (const auto& song : album->songs) {
     const auto facts = co_await environment.library.derived_facts(song.id, request.deadline);
     if (!facts) co_return problem(facts.error());
-    if (facts->loudness) tracks.push_back({*facts->loudness, song.properties.duration});
+    if (const auto played = core::played_loudness(facts->loudness, song))
+      tracks.push_back({*played, song.properties.duration});
   }
   const auto loudness = core::album_loudness(tracks);
   if (!loudness)

@@ -6,6 +6,7 @@
 
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
+#include "core/loudness.hpp"
 #include "support/tones.hpp"
 
 namespace kadenza::testing {
@@ -326,10 +327,10 @@ TEST_P(MusicLibraryContract, ComputesLoudnessAndWaveformAfterwards) {
   EXPECT_FALSE(facts->damaged);
   EXPECT_EQ(facts->waveform.size(), core::kWaveformPoints);
   ASSERT_TRUE(facts->loudness);
-  EXPECT_NEAR(facts->loudness->integrated_lufs, -8.7, 1.0) << "a mono 1 kHz tone of −8.7 dBFS peak";
+  EXPECT_NEAR(facts->loudness->integrated_lufs, -11.7, 1.0) << "a 1 kHz tone of −8.7 dBFS peak";
   const auto song = await(library().song(id, soon())).value();
   const core::Song unknown{.id = core::song_id("no", "such", "song")};
-  const core::LoudnessById expected{{id, facts->loudness}};
+  const core::LoudnessById expected{{id, core::played_loudness(facts->loudness, song)}};
   const auto local = await(library().local_loudness({&song, &unknown})).value();
   EXPECT_TRUE(local.empty() || local == expected) << "a node that is no replica has none";
 }

@@ -420,10 +420,8 @@ core::Task<Result<core::Image>> LocalLibrary::scaled_cover(
 }
 
 core::Task<Result<core::DerivedFacts>> LocalLibrary::derived_facts(core::SongId id, core::Deadline deadline) {
-  KADENZA_CO_TRY(const auto known, co_await song(id, deadline));
-  auto facts = co_await parts_->song_store.facts_of(id);
-  if (facts) facts->loudness = core::played_loudness(facts->loudness, known);
-  co_return facts;
+  KADENZA_CO_TRY_VOID(co_await song(id, deadline));
+  co_return co_await parts_->song_store.facts_of(id);
 }
 
 core::Task<Result<core::LoudnessById>> LocalLibrary::local_loudness(std::vector<const core::Song*> songs) {

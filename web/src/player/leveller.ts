@@ -12,8 +12,11 @@ const eventually: Wait = (answer) => answer.catch(() => null);
 const inTime: Wait = (answer) =>
   Promise.race([eventually(answer), new Promise<null>((done) => setTimeout(() => done(null), timeoutMs))]);
 
-const trackLevel = async (song: Song, wait: Wait): Promise<Level | null> =>
-  (await wait(factsOf(song.id)))?.loudness ?? null;
+/** A mono file plays on both speakers, which doubles its measured power. */
+async function trackLevel(song: Song, wait: Wait): Promise<Level | null> {
+  const level = (await wait(factsOf(song.id)))?.loudness ?? null;
+  return level && song.channels === 1 ? { ...level, integrated_lufs: level.integrated_lufs + 3 } : level;
+}
 
 /** Measured by the server; while it is still analysing, from ReplayGain tags or the song that starts. */
 async function albumLevel(song: Song, answer: ReturnType<typeof albumLoudness>, wait: Wait): Promise<Level | null> {

@@ -327,6 +327,16 @@ it.each([200, 503])('keeps one gain through a long album when its loudness is an
   }
 });
 
+it.each([
+  [2, -6],
+  [1, -9],
+])('levels a song of %i channels by its loudness on two speakers', async (channels, gainDb) => {
+  vi.stubGlobal('fetch', async () => Response.json({ loudness: { integrated_lufs: -8, true_peak: 1 }, waveform: [] }));
+  player.playSongs([song(`channels-${channels}`, { channels })]);
+  await vi.advanceTimersByTimeAsync(lookMs);
+  expect(20 * Math.log10(gains[1 + 2 * elements.indexOf(active())].gain.value)).toBeCloseTo(gainDb);
+});
+
 it.each([1, 3])('applies the loudness that a slow node reports after the start of %i songs', async (length) => {
   vi.stubGlobal('fetch', async () => {
     await new Promise((done) => setTimeout(done, 6_000));
