@@ -12,7 +12,6 @@ import { setSetting, setting } from '../storage/database';
 import { keptDetails } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
 import { kept } from './kept.svelte';
-import { offlineAnswer, offlineRanking } from './offline';
 
 /**
  * Whether the last request reached a node, and whether the last change reached enough of them. While no node is
@@ -43,7 +42,18 @@ async function answer(path: string, query: Query): Promise<unknown> {
   // With an empty draw, Shuffle all reads /songs.
   if (path === '/me/shuffle') return { items: [] };
   if (below) return undefined;
+  if (kind === 'playlists') {
+    const items = downloadedPlaylists.mine.map((playlist) => ({
+      ...playlist,
+      owned: false,
+      editable: false,
+    }));
+    if (id) return items.find((playlist) => playlist.id === id);
+    return items.length > 0 ? { items } : undefined;
+  }
   const songs = kept.songs.map(({ song }) => song);
+  if (songs.length + kept.missing.length === 0) return undefined;
+  const { offlineAnswer, offlineRanking } = await import('./offline_responses');
   if (kind === 'me' && (id === 'songs' || id === 'albums' || id === 'artists') && songs.length > 0 && !query.offset) {
     await annotations.restored;
     return offlineRanking(songs, id, query.order as Ranking, (one) => annotations.of(id, one));
@@ -58,14 +68,7 @@ async function answer(path: string, query: Query): Promise<unknown> {
       query,
     );
   }
-  if (kind !== 'playlists') return offlineAnswer(songs, path, query);
-  const items = downloadedPlaylists.mine.map((playlist) => ({
-    ...playlist,
-    owned: false,
-    editable: false,
-  }));
-  if (id) return items.find((playlist) => playlist.id === id);
-  return items.length > 0 ? { items } : undefined;
+  return offlineAnswer(songs, path, query);
 }
 
 /** The lyrics or waveform of a downloaded song. */

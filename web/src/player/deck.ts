@@ -12,8 +12,11 @@ import { kbpsOf, mp3, streamLimit, transcodingFor, type Transcoding } from './tr
 const levelRampS = 0.02;
 /** An exact seek in a downloaded MP3 reads the file from its start. In a longer one, only a session waits for that. */
 const scannedBytesMax = 32e6;
-/** An element estimates the length of an MP3 without a Xing header, and can be minutes off. */
+/** An element estimates the length of an MP3 without a Xing header or of a chained Ogg, and can be minutes off. */
 const misjudgedByS = 1;
+const misjudgedFormats = ['mp3', 'vorbis', 'opus'];
+/** A spliced stream that breaks this soon after its start may have met a damaged part of the file. */
+const provenS = 5;
 /** Browsers start with a fraction of a second, and then stutter on a link that is barely fast enough. */
 const startBufferS = 1.5;
 const fillPollMs = 10;
@@ -41,6 +44,7 @@ export class Deck {
   #mode: Mode = 'best';
   /** Where in the song a transcoded stream starts. */
   #offsetS = 0;
+  #loadedAtS = 0;
   /** Another object with each load and seek. */
   stream: object = {};
   /** Whether the stream is a transcode because the link is slow. */
@@ -93,6 +97,11 @@ export class Deck {
   get retryMode(): Mode {
     return this.#mode === 'best' ? 'plain' : this.#mode;
   }
+  /** The same after a broken connection. A plain element would only estimate the position. */
+  get resumeMode(): Mode {
+    const isSuspect = this.#splicer && Math.abs(this.timeS - this.#loadedAtS) < provenS;
+    return this.fellBack || isSuspect ? this.retryMode : 'best';
+  }
   /** The mode to try if the browser cannot decode this format; null after the last. */
   get fallbackMode(): Mode | null {
     if (!this.transcoding) return 'transcoded';
@@ -115,6 +124,7 @@ export class Deck {
     const { song } = entry;
     this.#reset(entry);
     this.#mode = mode;
+    this.#loadedAtS = atS;
     if (mode === 'best' && this.#suitsSplicer(entry)) {
       const { stream } = this;
       const restart = (other: Mode) => {
@@ -220,9 +230,10 @@ export class Deck {
   /** Streams have no byte ranges, so seeking in them can start a new one, which leaves the element paused. */
   seek(seconds: number): void {
     const target = seconds + this.#originS;
+    const estimates = this.song?.format === 'mp3' && isStreamed(this.song);
     this.stream = {};
     if (this.transcoding) this.reload(seconds, this.retryMode);
-    else if (this.#splicer ? this.#bufferedUntil(target) === null : this.element.src === '')
+    else if (this.#splicer ? this.#bufferedUntil(target) === null : this.element.src === '' || estimates)
       this.reload(seconds, 'best');
     else this.element.currentTime = target;
   }
@@ -268,8 +279,10 @@ export class Deck {
   get durationS(): number {
     const measured = this.#splicer ? this.#splicer.parts[0].lengthS : this.transcoding ? null : this.element.duration;
     const stated = (this.song?.duration_ms ?? 0) / 1000;
-    if (!measured || !Number.isFinite(measured)) return stated;
-    return this.song?.format === 'mp3' && Math.abs(measured - stated) > misjudgedByS ? stated : measured;
+    if (!this.song || !measured || !Number.isFinite(measured)) return stated;
+    return misjudgedFormats.includes(this.song.format) && Math.abs(measured - stated) > misjudgedByS
+      ? stated
+      : measured;
   }
 
   get leftS(): number {

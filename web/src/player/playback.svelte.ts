@@ -29,6 +29,8 @@ const nodeStallMs = 35_000;
 /** A stream that ends this long before the song does was cut off. */
 const cutOffS = 3;
 const volumeRampS = 0.015;
+/** So much of a song may have been fetched before the node became unreachable. */
+const startS = 5;
 /** A loudness that arrives in the middle of a song fades in. */
 const lateLevelRampS = 1;
 
@@ -100,7 +102,7 @@ export class Playback {
     giveUp: (failure) => this.#giveUp(failure),
     playOtherCopy: (...why) => this.source.playOtherCopy?.(...why),
     skipToDownload: () =>
-      this.timeS === 0 && (!kept.has(this.song!.id) || this.#deck!.fellBack) && this.source.skipToDownload(),
+      this.timeS < startS && (!kept.has(this.song!.id) || this.#deck!.fellBack) && this.source.skipToDownload(),
   });
 
   source: Source;

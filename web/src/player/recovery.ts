@@ -54,7 +54,7 @@ export class Recovery {
       if (verdict === 'unreachable' && this.actions.skipToDownload()) return;
       if (verdict === 'served' && (undecodable || this.#wasServed)) return this.#fallBack(deck);
       this.#wasServed = verdict === 'served';
-      this.actions.reload(deck.retryMode);
+      this.actions.reload(verdict === 'unreachable' && !undecodable ? deck.resumeMode : deck.retryMode);
     }, retriesMs[this.#retries++]));
     void this.#leaveIfCorrupt(deck.song!.id, () => timer === this.#timer);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Starts and seeks: what they transfer, where they land, and what is fetched before the click.
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 
 import type { Song } from '../../src/api/types';
 import { launch, listen, playing, playsFor, signIn, visitor } from './browser';
@@ -102,6 +102,35 @@ it.each(Object.keys(formats))('starts and seeks in %s without its tags or earlie
   expect(Math.min(...firstBytes(reads.slice(seek)))).toBeGreaterThan(0.8 * song.size);
 });
 
+it('resumes at the exact position after the node was unreachable', async () => {
+  const song = await upload(ramp(), formats['mp3 without a Xing header'], { title: 'Ramp', album: 'Resumed' });
+  const { page, reads } = await open(song);
+  await row(page, song).click();
+  await playsFor(page, 0.3);
+  await page.route(/\/audio/, (route) => route.abort());
+  const box = (await page.locator('.dock').getByRole('slider', { name: 'Seek' }).boundingBox())!;
+  await page.mouse.click(box.x + 0.8 * box.width, box.y + box.height / 2);
+  await page.getByText('Reconnecting').first().waitFor();
+  await until('a second attempt', () => reads.filter(({ atMs }) => atMs! > 0).length > 1);
+  await page.unroute(/\/audio/);
+  await playsFor(page, 0.5);
+  await until('the sound of that position', async () => Math.abs((await rampS(page)) - (await playing(page)).time) < 1);
+  expect((await playing(page)).time).toBeGreaterThan(0.7 * songS);
+});
+
+it('does not ask again for the rest of a file that has changed', async () => {
+  const { page, reads } = await open(album[0]);
+  await page.route(/\/audio/, async (route) => {
+    if (route.request().resourceType() !== 'fetch' || !route.request().headers().range) return route.continue();
+    await route.fulfill({ status: 206, headers: { 'Content-Range': 'bytes 0-0/1' }, body: 'x' });
+  });
+  await row(page, album[4]).click();
+  const firstBytes = () => reads.flatMap(({ song, firstByte }) => (song === album[4].id ? (firstByte ?? []) : []));
+  await until('the whole file', () => firstBytes().includes(0));
+  expect(firstBytes().indexOf(0)).toBe(1);
+  await playsFor(page, 0.5);
+});
+
 it('plays the next two songs and the previous one without a request', async () => {
   const { page, reads } = await open(album[0]);
   await row(page, album[0]).click();
@@ -166,4 +195,29 @@ it('plays the whole file of a song for which the node has no table', async () =>
   await playsFor(page, 0.5);
   expect(reads).toContainEqual({ song: album[4].id, atMs: null, firstByte: 0 });
   expect(await page.getByText('Reconnecting').count()).toBe(0);
+});
+
+it('skips to a download when the node dies after the start of the next song was fetched', async () => {
+  const dying = await KadenzaNode.start();
+  onTestFinished(() => dying.destroy());
+  const add = (title: string, hertz: number) =>
+    dying.upload(encodeAs(tone(hertz, 60, { rate: 8_000 }), 'flac', 'flac'), { title, artist: 'Starts', album: title });
+  const songs = [await add('First', 200), await add('Streamed', 300), await add('Saved', 400)] as Song[];
+  const body = JSON.stringify({ name: 'Trip', songs: songs.map(({ id }) => id) });
+  const { id } = await dying.api<{ id: string }>('/playlists', { method: 'POST', body });
+  const { page } = await visitor(browser);
+  await listen(page);
+  await signIn(page, dying, `/album/${songs[2].album_id}`);
+  await page.getByRole('button', { name: 'Download', exact: true }).click();
+  await page.getByRole('button', { name: 'Remove download' }).waitFor();
+  await page.goto(`${dying.url}/playlist/${id}`);
+  await row(page, songs[0]).click();
+  await page.waitForFunction(() => {
+    const { decks } = window as unknown as { decks: HTMLAudioElement[] };
+    return decks.filter(({ buffered }) => buffered.length > 0).length === 2;
+  });
+  await dying.kill();
+  await page.locator('.dock').getByRole('button', { name: 'Next' }).click();
+  await page.locator('.dock', { hasText: 'Saved' }).waitFor();
+  await playsFor(page, 0.3);
 });

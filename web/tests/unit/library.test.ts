@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { AlbumDetail, SearchResults } from '../../src/api/types';
 import { changesOf, formOf, songFields } from '../../src/edit/fields';
 import { fileNames } from '../../src/library/file_names';
-import { offlineAnswer } from '../../src/library/offline';
+import { offlineAnswer } from '../../src/library/offline_responses';
 import { transfer } from '../../src/library/transfer';
 import { movementFirst, movements } from '../../src/library/works';
 import { PlayCounter, recordPlay, sendPlays } from '../../src/personal/plays';

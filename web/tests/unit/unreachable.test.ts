@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { expect, it } from 'vitest';
 
-import { creditsOf, offlineRanking } from '../../src/library/offline';
+import { creditsOf } from '../../src/library/offline';
+import { offlineRanking } from '../../src/library/offline_responses';
 import type { Network } from '../../src/api/types';
 import { nodesOf, otherNodes } from '../../src/library/other_nodes';
 import { withFlacLength } from '../../src/library/playable';

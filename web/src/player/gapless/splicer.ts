@@ -4,7 +4,7 @@ import type { Song } from '../../api/types';
 import type { Entry } from '../queue';
 import { feedFor, isStreamed, splices } from './choice';
 import type { Segment } from './packager';
-import { prepareMuxer, startOf } from './starts';
+import { forgetStart, prepareMuxer, startOf } from './starts';
 import type { Transfer } from './transfer';
 
 interface Part {
@@ -175,6 +175,7 @@ export class Splicer {
       }
     } catch {
       if (signal.aborted) return;
+      forgetStart(part.entry.song);
       if (this.parts.length > 1) return this.#end(this.parts.pop()!.originS);
       if (start && this.#endS === 0) return this.cannotStart();
     }
@@ -189,7 +190,7 @@ export class Splicer {
     const received = (bytes: number) => (this.receivedBytes += bytes);
     if (via === 'transcode') return transcoded(song, atS, signal, counting(received));
     const joins = atS === 0 && (this.parts.length > 1 || this.#after(entry));
-    if (start && !(joins && (await start.response).status === 404)) {
+    if (start && !(joins && (await start.response) && start.refused)) {
       const headroom = (has: boolean) => (this.hasHeadroom = has);
       return (await prepareMuxer()).stream(song, start, type, signal, { received, headroom, wanted: this.#wanted });
     }

@@ -32,18 +32,21 @@ function remember(url: string, transfer: Transfer, isGuess: boolean): Transfer {
   return transfer;
 }
 
-/** Whether the song's first seconds are here. */
+/** Whether the song's first seconds are here, and the rest can follow. */
 export const hasStart = (song: Song): boolean =>
-  isStreamed(song) && starts.get(segmentUrl(song, { at_ms: 0 }))?.transfer.state === 'complete';
+  connection.reachable && isStreamed(song) && starts.get(segmentUrl(song, { at_ms: 0 }))?.transfer.state === 'complete';
 
 /** The first segment for playing a song from `atS`. A guess was right once the song is `wanted`. */
 export function startOf(song: Song, atS: number, wanted: Promise<void>): Transfer {
   const url = segmentUrl(song, { at_ms: Math.floor(atS * 1000) });
-  if (atS > 0) return requestSegment(url);
+  if (atS > 0 || !connection.reachable) return requestSegment(url);
   const known = starts.get(url);
   if (known?.isGuess) void wanted.then(() => (budgetS += guessS));
   return remember(url, known && known.transfer.state !== 'failed' ? known.transfer : requestSegment(url), false);
 }
+
+/** Call when a song's stream has failed, since its file may have changed. */
+export const forgetStart = (song: Song): void => void starts.delete(segmentUrl(song, { at_ms: 0 }));
 
 /** Loads the library that wraps packets, which is as large as the first view. */
 export const prepareMuxer = () => import('./stream');

@@ -4,6 +4,7 @@ import { EncodedPacket, type AudioCodec } from 'mediabunny';
 
 import { audioUrl, segmentUrl } from '../../api/client';
 import type { Song } from '../../api/types';
+import { connection } from '../../library/connection.svelte';
 import { kbpsOf } from '../transcoding';
 import { joined, parserFor, type Head, type Packet } from './frames';
 import { mp3DecoderDelay, packager, type Segment } from './packager';
@@ -53,11 +54,8 @@ class SongBytes {
         yield* this.#read(transfer, isSegment);
       } catch (error) {
         failures = this.#position > before ? 0 : failures + 1;
-        const refused = await transfer.response.then(
-          ({ ok }) => !ok,
-          () => false,
-        );
-        if (!this.head || refused || this.signal.aborted || failures === retriesMs.length) throw error;
+        const isHopeless = transfer.refused || !connection.reachable || failures === retriesMs.length;
+        if (!this.head || isHopeless || this.signal.aborted) throw error;
         await new Promise((done) => setTimeout(done, retriesMs[failures]));
       } finally {
         transfer.abortAfter(this.#isFast || transfer.kbps === 0 ? undefined : 0);

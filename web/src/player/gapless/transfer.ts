@@ -25,6 +25,8 @@ export class Transfer {
   readonly ended: Promise<void>;
   bytes = 0;
   state: 'loading' | 'complete' | 'failed' = 'loading';
+  /** A node has answered with an error, or with other bytes than were expected. */
+  refused = false;
   /** Since its first bytes; 0 until there are enough. */
   kbps = 0;
   readonly #pieces: Uint8Array[] = [];
@@ -67,6 +69,7 @@ export class Transfer {
     const response = await this.response;
     const reader = response.body!.getReader();
     if (!accepts(response)) {
+      this.refused = true;
       // An error is short, and reading it keeps the connection.
       if (response.ok) this.#controller.abort();
       else while (!(await reader.read()).done);
