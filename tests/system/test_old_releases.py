@@ -58,6 +58,7 @@ def wait_named(node, late):
     warning = wait_until(lambda: problems(node).get(OUTDATED), f"doctor on {node.name} warns", 90)
     assert warning.startswith(f"{late.name} runs ") and f"needs 0.9.0 or later. Upgrade {late.name}:" in warning
     wait_until(lambda: warning in " ".join(at_node(node, "status").stdout.split()), f"status on {node.name} warns", 90)
+    assert "nothing to do" not in " ".join(at_node(node, "status").stdout.split())
     return warning
 
 

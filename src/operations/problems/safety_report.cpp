@@ -87,7 +87,7 @@ bool endangers_music(const Problem& problem) {
 /// A node that is off for the night stops backups and causes errors, none of which needs anybody.
 bool needs_attention(const Problem& problem, bool waits_for_node) {
   using enum ProblemKind;
-  if (problem.alert) return true;
+  if (problem.alert || problem.detail.id() == "member_release_outdated") return true;
   if (problem.kind() == kOther) return problem.severity == Finding::Severity::kError && !waits_for_node;
   return !waits_for_node || (problem.kind() != kNodeOffline && problem.kind() != kBackupStuck);
 }

@@ -191,7 +191,8 @@ it('stays with an entry node that is alive but waits for slow replicas', async (
     async (id) => (await (await fetch(`api/v1/songs/${id}/audio`)).arrayBuffer()).byteLength,
     song.id,
   );
-  expect([fetched, (await logOf(page)).nodes]).toEqual([song.size, [entry.url]]);
+  // The page also fetches the song's start by itself.
+  expect([fetched, new Set((await logOf(page)).nodes)]).toEqual([song.size, new Set([entry.url])]);
 });
 
 it.each([

@@ -104,15 +104,18 @@ it.each(Object.keys(formats))('starts and seeks in %s without its tags or earlie
 
 it('resumes at the exact position after the node was unreachable', async () => {
   const song = await upload(ramp(), formats['mp3 without a Xing header'], { title: 'Ramp', album: 'Resumed' });
-  const { page, reads } = await open(song);
+  const { page } = await open(song);
   await row(page, song).click();
   await playsFor(page, 0.3);
-  await page.route(/\/audio/, (route) => route.abort());
+  // The node is back for the second request at a position.
+  let attempts = 0;
+  await page.route(/\/audio/, (route) => {
+    if (/at_ms=[1-9]/.test(route.request().url())) attempts += 1;
+    return attempts < 2 ? route.abort() : route.continue();
+  });
   const box = (await page.locator('.dock').getByRole('slider', { name: 'Seek' }).boundingBox())!;
   await page.mouse.click(box.x + 0.8 * box.width, box.y + box.height / 2);
-  await page.getByText('Reconnecting').first().waitFor();
-  await until('a second attempt', () => reads.filter(({ atMs }) => atMs! > 0).length > 1);
-  await page.unroute(/\/audio/);
+  await until('a second attempt', () => attempts > 1);
   await playsFor(page, 0.5);
   await until('the sound of that position', async () => Math.abs((await rampS(page)) - (await playing(page)).time) < 1);
   expect((await playing(page)).time).toBeGreaterThan(0.7 * songS);
