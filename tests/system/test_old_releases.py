@@ -8,8 +8,9 @@ from cluster import Cluster, at_node, id_of, usable_members
 from compatibility import RELEASES
 from disks import problems
 from kadenza import BINARY, wait_until
-from machines import check_shared, members_report, refusal, warnings
+from machines import check_shared, members_report, refusal, wait_connected, warnings
 from retention.world import wait_for_none
+from routers import found, invited, wait_relays
 from test_folders import add_folder, write_album
 from test_rolling_upgrade import write_personal_data
 
@@ -130,6 +131,25 @@ def test_a_refused_node_returns_with_the_previous_release(world, pre_zones_relea
 
     songs.append(upload(late, next_tune()))
     check_complete(world, songs, unchanged)
+
+
+def test_a_refused_node_behind_nat_returns_with_the_previous_release(internet, pre_zones_released_binary,
+                                                                     previous_released_binary, next_tune):
+    public = found(internet.host(), binary=pre_zones_released_binary)
+    late = invited(internet.router().host(), public)
+    late.binary = pre_zones_released_binary
+    wait_relays(late.start())
+    assert public.stop() == 0
+    public.binary = BINARY
+    wait_named(public.start(), late)
+
+    assert late.stop() == 0
+    late.binary = previous_released_binary
+    late.start()
+
+    wait_not_named(public)
+    wait_connected([public, late])
+    check_shared([public, late], next_tune)
 
 
 def test_a_friend_who_has_not_upgraded_is_neither_used_nor_given_up(new_node, pre_zones_released_binary, tmp_path):

@@ -149,7 +149,8 @@ void ServerConnection::on_call(ServerSession::Call call) {
                                              "level {}. Upgrade Kadenza on this node.",
                                              required, check_.level)));
   }
-  if (member_ && call.path != kDescribePath &&
+  // Behind NAT, a member can be asked for its version again only through a relay.
+  if (member_ && call.path != kDescribePath && !call.path.starts_with("/kadenza.v1.Relay/") &&
       shared_.identity.versions().admission(*member_) == Admission::kRefused) {
     owner_->on_refused(*this, Refusal::kOldRelease);
     return session_->answer(call.stream, caller_too_old());

@@ -470,10 +470,12 @@ void check_paths(const NodeFacts& facts, Check check) {
   const auto should_respond = [&](const core::NetworkMember& member) {
     return !member.self && !cluster.without_replicas.contains(member.id);
   };
-  const auto is_awaited = [&](const core::NetworkMember& member) {
-    return should_respond(member) && outdated_reason(cluster, member.id) == nullptr;
+  // It may be the others' only relay.
+  const auto is_outdated = [&](const core::NetworkMember& member) {
+    return outdated_reason(cluster, member.id) != nullptr;
   };
-  if (std::ranges::any_of(cluster.network.members, is_awaited) &&
+  if (std::ranges::any_of(cluster.network.members, should_respond) &&
+      std::ranges::none_of(cluster.network.members, is_outdated) &&
       std::ranges::none_of(cluster.network.members, responds)) {
     check.warn(core::message(
         "no_member_responds",
