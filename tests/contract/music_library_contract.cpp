@@ -5,8 +5,8 @@
 #include <set>
 
 #include "core/identity.hpp"
-#include "core/sha256.hpp"
 #include "core/loudness.hpp"
+#include "core/sha256.hpp"
 #include "support/tones.hpp"
 
 namespace kadenza::testing {

@@ -20,7 +20,7 @@ using core::Errc;
 using core::Result;
 using placement::Candidate;
 
-const auto kClaimTimeout = core::scaled_timeout(std::chrono::seconds(2));
+constexpr auto kClaimTimeout = std::chrono::seconds(2);
 /// Between two checks whether another upload of the same song has ended.
 constexpr auto kClaimPause = std::chrono::milliseconds(50);
 
@@ -92,7 +92,7 @@ core::Task<Result<ClaimOutcome>> claim_at(const Replicator::Parts& parts, Candid
   v1::ClaimRequest request;
   request.set_song(messages::bytes_of(song.id));
   request.set_upload(messages::bytes_of(upload_of(song)));
-  const auto by = std::min<core::Deadline>(deadline, parts.clock.now() + kClaimTimeout);
+  const auto by = std::min<core::Deadline>(deadline, parts.clock.now() + core::scaled_timeout(kClaimTimeout));
   auto reply = co_await peers::call(parts.peers, candidate.contact, std::move(request), by);
   if (!reply) co_return std::unexpected(std::move(reply).error());
   switch (reply->outcome_case()) {

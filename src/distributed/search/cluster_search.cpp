@@ -27,7 +27,7 @@ using services::search::count_song_shards;
 using services::search::ShardHits;
 
 /// For the other nodes' answers to one pass.
-const core::Duration kPassTimeout = core::scaled_timeout(std::chrono::seconds(2));
+constexpr core::Duration kPassTimeout = std::chrono::seconds(2);
 /// Limits of the lookups for missing shards, which are in vain while their nodes are offline.
 constexpr unsigned kShardLookupsMax = 8;
 constexpr core::Duration kShardLookupInterval = std::chrono::seconds(30);
@@ -94,7 +94,7 @@ core::Task<core::Result<core::SearchResults>> ClusterSearch::search(core::Search
 /// Leaves time for the steps that follow.
 core::Deadline ClusterSearch::step_deadline(core::Deadline deadline) const {
   const auto now = parts_.clock.now();
-  return now + std::min(kPassTimeout, (std::max(deadline, now) - now) / 2);
+  return now + std::min(core::scaled_timeout(kPassTimeout), (std::max(deadline, now) - now) / 2);
 }
 
 core::Task<core::Result<core::SearchResults>> ClusterSearch::run_passes(services::search::PageQuery page,

@@ -25,7 +25,7 @@ constexpr core::Duration kQuickDiscovery = std::chrono::seconds(3);
 /// How long a starting node looks for the other members before it takes over their shards.
 constexpr core::Duration kDiscoveryTimeout = std::chrono::seconds(30);
 constexpr core::Duration kSurveyTimeout = std::chrono::seconds(30);
-const core::Duration kProbeTimeout = core::scaled_timeout(std::chrono::seconds(2));
+constexpr core::Duration kProbeTimeout = std::chrono::seconds(2);
 
 /// Those of `surplus` that all of their nodes have indexed.
 core::Task<ShardSet> handed_over(const SearchParts& parts, const std::vector<ShardNode>& nodes,
@@ -38,7 +38,7 @@ core::Task<ShardSet> handed_over(const SearchParts& parts, const std::vector<Sha
     if (!node.silent) {
       v1::FindHitsRequest probe;
       const auto reply = co_await peers::call(parts.peers, node.contact, std::move(probe),
-                                              parts.clock.now() + kProbeTimeout);
+                                              parts.clock.now() + core::scaled_timeout(kProbeTimeout));
       if (reply) indexed = unpack_shards(reply->indexed());
     }
     surplus &= indexed | ~node.placed;
@@ -54,7 +54,7 @@ core::Task<void> review_shards(const SearchParts& parts, ShardMap& map, bool sta
 
   if (starting && !parts.knows_all_members()) {
     const placement::Partition own{parts.directory.self().id};
-    co_await parts.directory.renew(own, parts.clock.now() + kProbeTimeout);
+    co_await parts.directory.renew(own, parts.clock.now() + core::scaled_timeout(kProbeTimeout));
   }
   co_await parts.directory.survey(parts.clock.now() + kSurveyTimeout);
   if (whole || (starting && !parts.knows_all_members())) co_return;

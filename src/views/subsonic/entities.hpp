@@ -42,6 +42,7 @@ template <class Items, class SongOf = std::identity>
 core::Task<void> load_gains(Call& call, const Items& items, SongOf song_of = {},
                             Listing listing = Listing::kSongs) {
   std::vector<const core::Song*> songs;
+  songs.reserve(items.size());
   for (const auto& item : items) songs.push_back(&std::invoke(song_of, item));
   return load_gains(call, std::move(songs), listing);
 }
